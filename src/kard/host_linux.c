@@ -360,10 +360,10 @@ static bool manager_is_running(void *ctx)
     return host_files_ifupdown2_is_running();
 }
 
-static uint64_t changed_ns(const char *root, const char *folder)
+static uint64_t changed_ns(const char *root, const char *file)
 {
     struct stat st;
-    char *path = mem_printf("%s%s", root, folder);
+    char *path = mem_printf("%s%s", root, file);
     const bool exists = stat(path, &st) == 0;
     free(path);
     return exists ? (uint64_t)st.st_mtim.tv_sec * 1000000000 + (uint64_t)st.st_mtim.tv_nsec : 0;
@@ -373,7 +373,9 @@ static uint64_t frr_stamp(void *ctx)
 {
     const char *root = ((const struct linux_host *)ctx)->guests.root;
     const uint64_t started = changed_ns(root, "/run/frr");
-    return started != 0 ? started + changed_ns(root, "/etc/frr") : 0;
+    return started != 0
+               ? started + changed_ns(root, "/etc/frr") + changed_ns(root, "/etc/frr/frr.conf")
+               : 0;
 }
 
 static void dhcp_files(void *ctx, const char *link, uint32_t index, struct host_files *ret)

@@ -22,12 +22,16 @@ router_start() { # name, host number, preference of its advertisements
     nsenter --net="/run/netns/$1" dnsmasq --no-daemon --conf-file=/dev/null --port=0 --enable-ra --ra-param="eth0,$3,4,1800" \
         --dhcp-range=2001:db8::,ra-only --dhcp-leasefile=/dev/null 2>/dev/null &
 }
+router_dies() { # name
+    on "$1" nft 'table inet dead { chain in { type filter hook input priority 0; policy drop; }
+        chain out { type filter hook output priority 0; policy drop; }; }' || exit 1
+}
+routes_of_kar() { ip -n n1 -6 route show default proto 86; }
 routers() { ip -n n1 -6 route show default proto ra | wc -l; }
 router_of() { ask "$1" $ANYCAST 80 | cut -d ' ' -f 1; } # namespace
 routed() { /usr/bin/python3 -BS "$lab_source/tests/netns/one_way.py" far,db,fd00:77::5; }
 frr_configured() { # text
-    mkdir -p "$LAB_DIR/n1/etc/frr" && printf '%s\r\n' "$1" >"$LAB_DIR/n1/etc/frr/new" &&
-        mv "$LAB_DIR/n1/etc/frr/"{new,frr.conf} && frr_load n1 <<<"$1"
+    mkdir -p "$LAB_DIR/n1/etc/frr" && printf '%s\r\n' "$1" >>"$LAB_DIR/n1/etc/frr/frr.conf" && frr_load n1 <<<"$1"
 }
 
 tenant_wires 1
@@ -50,8 +54,11 @@ until_is "kar has borrowed the setting" 86 on n1 cat /proc/sys/net/ipv6/conf/all
 until_is "a guest uses the preferred router" first router_of vm
 
 # --- the default routers ---
-on first nft 'table inet dead { chain in { type filter hook input priority 0; policy drop; }
-    chain out { type filter hook output priority 0; policy drop; }; }' || exit 1
+router_dies second
+until_none "kar sees that the other router is dead" lacks '} 0' eval 'node 1 metrics | grep ^kar_gateway_reached'
+check_none "and adds no route for that" routes_of_kar
+on second nft delete table inet dead
+router_dies first
 until_is "the host leaves a router that stops answering" second router_of n1
 until_is "and so does a guest" second router_of vm
 must 1 switch create other
@@ -61,7 +68,29 @@ node_kill 1 && node_start 1 && node_ready 1
 until_is "it does so after a restart of kard, too" second router_of n1
 on first nft delete table inet dead
 until_is "the host returns to it" first router_of n1
-check_none "without a route of kar" ip -n n1 -6 route show default proto 86
+check_none "without a route of kar" routes_of_kar
+
+# Static routes of equal cost, on a bridge that kar adopts.
+on n1 sh -c 'echo 0 >/proc/sys/net/ipv6/conf/default/accept_ra'
+ip -n n1 -6 -batch - <<<'route flush proto ra
+    address flush dev eth2 scope global
+    link add vmbr0 up type bridge mcast_snooping 0
+    link set eth2 master vmbr0
+    address add 2001:db8::1/64 dev vmbr0 nodad
+    route add default mtu 1400 nexthop via 2001:db8::201 nexthop via 2001:db8::202' || exit 1
+must 1 adopt switch vmbr0 --yes
+router_dies first
+until_none "a dead next hop is left" lacks "via 2001:db8::202" routes_of_kar
+check_has "with the route's MTU" "$(routes_of_kar)" "mtu 1400"
+check "for every connection" "$(for _ in {1..8}; do router_of n1; done | uniq -c | xargs)" "8 second"
+must 1 release switch vmbr0 --yes
+until_is "also on a bridge that is released meanwhile" second router_of n1
+on first nft delete table inet dead
+until_none "until it is back" routes_of_kar
+check "the host's route is whole" "$(ip -n n1 -6 route show default | grep -c 'nexthop via')" 2
+ip -n n1 -6 route add default via 2001:db8::203 metric 1
+until_none "a dead router that no route can precede is a fault" lacks "gateway 2001:db8::203 does not answer" node 1 status
+ip -n n1 -6 route delete default metric 1
 
 # --- FRR ---
 frr_start_on_node 1

@@ -5,7 +5,7 @@
  * the cluster's external probe targets, those decide instead.
  *
  * The routers of the host's own routes are checked only for render/router_failover.h. They have no
- * object, and so no fault. */
+ * object, and so no fault, unless that cannot help. */
 #include "agent/health/gateway.h"
 
 #include <errno.h>
@@ -23,6 +23,7 @@
 #include "base/mem.h"
 #include "intent/kinds/router.h"
 #include "intent/kinds/router_announce.h"
+#include "netcfg/host/forwarding.h"
 #include "netcfg/host/hostrows.h"
 #include "netcfg/render/router_failover.h"
 #include "netcfg/rows/row.h"
@@ -139,6 +140,8 @@ static void gateway_add(
     const bool is_checked = ID_IS_ZERO(&r->owner)
                                 ? g.may_fail_over
                                 : converge_state(a, &r->owner, NULL, NULL) == OBJ_ACTIVE;
+    if (ID_IS_ZERO(&r->owner) && g.may_fail_over && r->metric <= 1) /* no route can precede it */
+        g.object = forwarding_find(desired, FORWARDING_HOST, 6, "")->owner;
     if (!is_checked || h->via.family == 0 || is_virtual(a, h) || g.ask.from.family == 0)
         return;
     struct gateway *x = gateway_known(was, &g);
@@ -160,12 +163,12 @@ static void add_routers_of_host(struct agent *a, struct gateways *was)
     const struct netstate *actual = converge_last_actual(a), *desired = converge_desired(a);
     size_t n = 0;
     for (const struct netroute *r = actual->routes.v; r < VEC_END(&actual->routes); r++)
-        n += route_may_fail_over(desired, r);
-    for (const struct netroute *r = actual->routes.v; n > 1 && r < VEC_END(&actual->routes); r++) {
-        const struct nethop h = netroute_hop(r, 0);
-        if (netroute_is_hosts(r))
+        n += route_may_fail_over(desired, r) ? 1U + r->more_n : 0;
+    for (const struct netroute *r = actual->routes.v; n > 1 && r < VEC_END(&actual->routes); r++)
+        for (size_t k = 0; netroute_is_hosts(r) && k <= r->more_n; k++) {
+            const struct nethop h = netroute_hop(r, k);
             gateway_add(a, r, &h, was);
-    }
+        }
 }
 
 static void on_change(struct agent *a, const struct delta *d)

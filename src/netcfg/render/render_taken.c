@@ -26,6 +26,7 @@ void render_taken(struct renderer *r)
         s->discards.v[i].supersedes = true;
     for (size_t i = 0; i < s->routes.n; i++)
         s->routes.v[i].supersedes = !netroute_is_hosts(&s->routes.v[i]) &&
+                                    !s->routes.v[i].fails_over &&
                                     render_is_taken(r, s->routes.v[i].link);
     for (size_t i = s->routes.n; i-- > 0;) /* those that had moved with an uplink */
         if (netroute_superseded_by(s, &s->routes.v[i]) != NULL &&

@@ -10,25 +10,38 @@
 bool route_may_fail_over(const struct netstate *s, const struct netroute *route)
 {
     if (route->dst.ip.family != 6 || route->dst.len != 0 || route->table != TABLE_MAIN ||
-        route->from.len != 0 || route->type != 0 || route->more_n > 0)
+        route->from.len != 0 || route->type != 0)
         return false;
     const struct netforwarding *f = forwarding_find(s, FORWARDING_HOST, 6, "");
     return f != NULL && f->borrowed;
 }
 
-struct best_routes { /* those with the lowest metric; NULL: there is none */
-    const struct netroute *gone, *working;
+struct router {
+    const struct netroute *route; /* NULL: there is none */
+    struct nethop hop;
 };
 
-static void consider(const struct renderer *r, const struct netroute *x, struct best_routes *best)
+struct best_routers {
+    struct router gone, working;
+};
+
+/* Whether Linux would choose `a`, and never `b`. */
+static bool precedes(const struct netroute *a, const struct netroute *b)
 {
-    if (!route_may_fail_over(r->host->actual, x))
-        return;
-    const struct netroute **slot = r->host->router_is_gone(r->host->router_ctx, x->link, &x->via)
-                                       ? &best->gone
-                                       : &best->working;
-    if (*slot == NULL || x->metric < (*slot)->metric)
-        *slot = x;
+    return a->metric != b->metric ? a->metric < b->metric : a->preference > b->preference;
+}
+
+static void consider(const struct renderer *r, const struct netroute *x, struct best_routers *best)
+{
+    for (size_t i = 0; route_may_fail_over(r->host->actual, x) && i <= x->more_n; i++) {
+        const struct nethop h = netroute_hop(x, i);
+        struct router *slot = r->host->router_is_gone(r->host->router_ctx, h.link, &h.via)
+                                  ? &best->gone
+                                  : &best->working;
+        if (render_exists(r, render_ip_link(r, h.link)) &&
+            (slot->route == NULL || precedes(x, slot->route)))
+            *slot = (struct router){x, h};
+    }
 }
 
 /* An object that needs the setting; NULL: none does. */
@@ -45,7 +58,7 @@ void render_router_failover(struct renderer *r)
 {
     const struct object *owner = owner_of(r);
     const struct netstate *s = r->host->actual;
-    struct best_routes best = {0};
+    struct best_routers best = {0};
     if (owner == NULL || r->host->scope != NULL || r->host->router_is_gone == NULL)
         return;
     for (const struct netroute *x = s->routes.v; x < VEC_END(&s->routes); x++)
@@ -53,17 +66,20 @@ void render_router_failover(struct renderer *r)
             consider(r, x, &best);
     for (const struct netroute *x = r->out->routes.v; x < VEC_END(&r->out->routes); x++)
         consider(r, x, &best);
-    if (best.gone == NULL || best.working == NULL || best.working->metric < best.gone->metric ||
-        best.gone->metric <= 1)
+    const struct netroute *gone = best.gone.route, *working = best.working.route;
+    if (gone == NULL || working == NULL || precedes(working, gone) || gone->metric <= 1)
         return;
     struct netroute route = {.owner = owner->id,
-        .dst = best.working->dst,
-        .via = best.working->via,
-        .onlink = best.working->onlink,
+        .dst = working->dst,
+        .via = best.working.hop.via,
+        .src = working->src,
+        .onlink = best.working.hop.onlink,
         .table = TABLE_MAIN,
-        .metric = best.gone->metric - 1,
-        .proto = NET_PROTO};
-    ifname_copy(route.link, render_ip_link(r, best.working->link));
+        .metric = gone->metric - 1,
+        .proto = NET_PROTO,
+        .fails_over = true,
+        .message = working->message};
+    ifname_copy(route.link, render_ip_link(r, best.working.hop.link));
     render_borrow(r, owner, route.link);
     VEC_PUSH(&r->out->routes, route);
 }

@@ -1,5 +1,6 @@
 /* row_route_nl.c: routes over rtnetlink. */
 #include <errno.h>
+#include <linux/icmpv6.h>
 #include <string.h>
 
 #include "base/mem.h"
@@ -168,6 +169,8 @@ static bool route_decode(struct nlmsghdr *h, void *cached)
         r->from.len = rt->rtm_src_len;
     r->table = take_uint(tb[RTA_TABLE], 4, &u) ? (uint32_t)u : rt->rtm_table;
     r->metric = take_uint(tb[RTA_PRIORITY], 4, &u) ? (uint32_t)u : 0;
+    if (take_uint(tb[RTA_PREF], 1, &u))
+        r->preference = (int8_t)((u == ICMPV6_ROUTER_PREF_HIGH) - (u == ICMPV6_ROUTER_PREF_LOW));
     r->expires_s = take_expiry(tb[RTA_CACHEINFO]);
     (void)take_ip(tb[RTA_PREFSRC], &r->src);
     if (is_implied(r) ||
@@ -372,6 +375,8 @@ static struct nl_msg *route_message(const struct netroute *t, bool add)
         nla_put_u32(m, RTA_PRIORITY, t->metric);
     if (t->expires_s != 0 && add)
         nla_put_u32(m, RTA_EXPIRES, t->expires_s);
+    if (add) /* the MTU and the like, of a route that this one repeats */
+        message_replay(m, &t->message, ROUTE_HEADER, ~ATTRIBUTE_BIT(RTA_METRICS));
     return m;
 }
 
@@ -447,7 +452,7 @@ static int route_change(
     uint32_t index = link_index(t->link);
     if (interim) /* also when a plan is undone: a plain copy would block the next advertisement */
         advertised_make_interim(&route);
-    if (t->message.n >= ROUTE_HEADER)
+    if (t->message.n >= ROUTE_HEADER && netroute_is_hosts(t))
         return route_replay(k, op, index, i, results, e);
     if (index == 0 && (add || t->more_n == 0)) {
         if (add)

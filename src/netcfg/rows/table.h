@@ -232,11 +232,13 @@ enum row_driver { ROW_DRIVER_RTNL, ROW_DRIVER_NFT, ROW_DRIVER_WG, ROW_DRIVER_DEV
         struct nethop more[MORE_HOPS_MAX]; \
         bool supersedes;         /* desired: other programs' copies are removed */ \
         bool leased;             /* desired: from kar's DHCP lease */ \
+        bool fails_over;         /* desired: repeats another route (render/router_failover.h) */ \
         bool replaces;           /* of an operation: in place of ours to this dst, table and metric */ \
         char home[IFNAME_BYTES]; /* desired: the host's own, of this interface (hostrows.h) */ \
         struct prefix from;      /* of a source-specific route; len 0: none */ \
         uint8_t tos; \
         uint8_t type;            /* RTN_…, unless it is unicast: then 0 */ \
+        int8_t preference;       /* actual: of an IPv6 router, from -1 (low) to 1 (high) */ \
         bool immovable;          /* too large to carry, or a next hop is down */ \
         uint32_t nexthop;        /* id of its nexthop object; 0: none */ \
         uint32_t expires_s;      /* 0: never. Never compared */ \

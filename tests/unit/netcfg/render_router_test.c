@@ -178,6 +178,36 @@ static void forwarding_that_another_program_turns_on_stays(void **state)
     world_close(&w);
 }
 
+static bool first_is_gone(void *ctx, const char *link, const struct ip *via)
+{
+    (void)ctx, (void)link;
+    return via->b[15] == 1;
+}
+
+static void a_failover_keeps_the_hosts_routes_on_a_link_that_is_taken_over(void **state)
+{
+    (void)state;
+    struct world w;
+    struct value *taken = value_list();
+    value_add(taken, value_text("eth0"));
+    tenant_open(&w, false);
+    for (uint8_t i = 1; i <= 2; i++)
+        VEC_PUSH(&w.actual.routes, ((struct netroute){.link = "eth0",
+                                       .dst.ip.family = 6,
+                                       .via = {6, {0xfe, 0x80, [15] = i}},
+                                       .table = 254,
+                                       .metric = 100U * i,
+                                       .proto = 3}));
+    netstate_sort(&w.actual);
+    const size_t before = w.actual.routes.n;
+    w.taken = taken;
+    w.router_is_gone = first_is_gone;
+    converge(&w);
+    assert_int_equal(w.actual.routes.n, before + 1);
+    value_free(taken);
+    world_close(&w);
+}
+
 static void a_router_without_an_exit_needs_no_setting_of_the_host(void **state)
 {
     (void)state;
@@ -304,6 +334,7 @@ int main(void)
         cmocka_unit_test(deleting_the_last_router_is_no_drift),
         cmocka_unit_test(forwarding_that_was_on_is_left_alone),
         cmocka_unit_test(forwarding_that_another_program_turns_on_stays),
+        cmocka_unit_test(a_failover_keeps_the_hosts_routes_on_a_link_that_is_taken_over),
         cmocka_unit_test(a_router_without_an_exit_needs_no_setting_of_the_host),
         cmocka_unit_test(the_vrf_of_another_program_is_not_fenced),
         cmocka_unit_test(a_router_keeps_its_number_and_shares_none),

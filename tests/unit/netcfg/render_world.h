@@ -18,6 +18,7 @@ struct world {
     struct hostrows hostrows;  /* that moved, as the agent stores them */
     const struct bootwaits *bootwaits;
     const struct render_gate *gate;
+    bool (*router_is_gone)(void *ctx, const char *link, const struct ip *via);
     unsigned (*target_health)(void *ctx, const struct object *router,
         const struct router_balancer *b, const struct router_forward *target);
     time_ms wall;
@@ -99,6 +100,7 @@ static inline void world_render(struct world *w)
         .hostrows = &w->hostrows,
         .bootwaits = w->bootwaits,
         .gate = w->gate,
+        .router_is_gone = w->router_is_gone,
         .target_health = w->target_health,
         .uid_of = world_uid};
     netstate_done(&w->desired);
