@@ -30,7 +30,7 @@ all_translated() { # when
     on far nft reset counters >/dev/null
 }
 broadcast() { on lone socat -u - UDP4-DATAGRAM:255.255.255.255:7001,broadcast <<<x; }
-broadcast_arrives() { broadcast && on n1 nft list chain ip own "${1:-in}" | found 'packets 0 '; } # chain
+broadcast_arrives() { broadcast && on n1 nft list chain ip own "$1" | found 'packets 0 '; } # chain
 status_after_broadcast() { broadcast && node 1 status; }
 untracks_broadcasts() { on n1 nft list chain inet kar zone_lost | grep -c zones_untracked_broadcasts; }
 
@@ -67,10 +67,10 @@ must 1 switch create lan
 sleep 3 # kard reads the host's rules each second
 must 1 router create red --exit host --yes
 all_translated "the first tenant, with br_netfilter"
-until_none "the broadcast of a bridge's only guest is not invalid" broadcast_arrives
+until_none "the broadcast of a bridge's only guest is not invalid" broadcast_arrives in
 on n1 nft 'flush chain ip own in; add rule ip own in iifname lonebr ct state { invalid, new } drop; add rule ip own in udp dport 7001 counter'
 until_is "a firewall that would admit it only as untracked" 0 untracks_broadcasts
-check_has "still drops it" "$(broadcast_arrives)" "packets 0 "
+check_has "still drops it" "$(broadcast_arrives in)" "packets 0 "
 for start in "" "ct state invalid drop; ct state untracked udp dport != 7001 accept; udp dport != 7001 drop;"; do
     on n1 nft "flush chain ip own in; table ip own { chain in { iifname != lonebr accept; $start
         udp dport 7001 ct state != new drop; }; chain later { type filter hook input priority 1; }; }"

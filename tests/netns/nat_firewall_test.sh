@@ -210,6 +210,8 @@ scenario_ufw() {
     run_fixes "blocks switch guests" "ufw allow out"
     check_has "ufw: and a guest resolves outside names" "$(on a timeout 5 busybox nslookup -type=a example.org 10.20.0.1)" 203.0.113.80
     check "ufw: also over TCP" "$(on a timeout 5 drill -c /dev/null -Qt @10.20.0.1 example.org)" 203.0.113.80
+    echo "nameserver 203.0.113.253" >"$resolv"
+    until_none "ufw: so is another name server" lacks "to 203.0.113.253 port 53" fixes "blocks switch guests"
     on n1 ufw default allow outgoing >/dev/null
     rm "$resolv" && kill $server
     ufw_stop

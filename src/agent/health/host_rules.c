@@ -50,6 +50,7 @@ struct host_rules {
     bool needs_tracking;          /* of tunnels */
     bool admits_untracked;        /* broadcasts */
     struct host_tracking rendered;
+    struct guest_servers name_servers; /* of the host, at the last poll */
 };
 
 /* --- for traces, too -------------------------------------------------------------------------- */
@@ -107,11 +108,6 @@ struct flow_site host_rules_site(const struct agent *a, const struct netstate *a
 {
     return (struct flow_site){
         a->host_rules->rules, actual, intent_in_effect(a), a->node, route_to, upstream, a};
-}
-
-void host_rules_recheck(struct agent *a)
-{
-    a->host_rules->is_stale = true;
 }
 
 enum tracked_state host_rules_broadcast_state(const struct agent *a)
@@ -376,6 +372,9 @@ static void poll_rules(struct agent *a)
     time_ms began = agent_now(a);
     h->unreadable.code = ERR_OK;
     (void)host_rules_refresh(a, &h->unreadable);
+    h->is_stale |= memcmp(&h->name_servers, guest_service_host_servers(a),
+                       sizeof(h->name_servers)) != 0;
+    h->name_servers = *guest_service_host_servers(a);
     time_ms rest = rested(a, began), next = host_rules_next_poll(a);
     h->read_at = rest > next ? rest : next;
 }

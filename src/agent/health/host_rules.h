@@ -14,8 +14,6 @@ int host_rules_refresh(struct agent *a, struct err *e);
 bool host_rules_ignore_bridged(const struct agent *a);
 /* With the rules of the last read, and valid until the next. */
 struct flow_site host_rules_site(const struct agent *a, const struct netstate *actual);
-/* Something else that the findings depend on has changed. */
-void host_rules_recheck(struct agent *a);
 /* The state that the firewall sees on a broadcast to the host from a bridge's only port. */
 enum tracked_state host_rules_broadcast_state(const struct agent *a);
 /* The state that the firewall sees on the packets of a tunnel device. */

@@ -13,7 +13,6 @@
 
 #include "agent/cluster/members.h"
 #include "agent/converge/converge.h"
-#include "agent/health/host_rules.h"
 #include "agent/rollback/recovery.h"
 #include "agent/status/health.h"
 #include "agent/tenant/leases.h"
@@ -303,10 +302,7 @@ static void recheck(struct agent *a)
 {
     struct guest_service *g = a->guest_service;
     const struct resolv_conf c = a->opt.guest_service->host_resolver(a->opt.guest_service->ctx);
-    const bool resolver_differs = memcmp(&c, &g->host_resolver, sizeof(c)) != 0;
-    if (resolver_differs)
-        host_rules_recheck(a);
-    g->segments_stale |= resolver_differs ||
+    g->segments_stale |= memcmp(&c, &g->host_resolver, sizeof(c)) != 0 ||
                          g->has_older_nodes == members_have_level(a->members, LEVEL_0_4) ||
                          guest_table_steering_differs(a);
     g->host_resolver = c;

@@ -11,6 +11,8 @@
 void guest_service_set_lease(struct agent *a, const struct guest_port *lease);
 void guest_service_drop_lease(struct agent *a, const object_id *id);
 
+/* The host's own name servers, as they were last read. */
+const struct guest_servers *guest_service_host_servers(const struct agent *a);
 /* The servers to which this node relays the DNS queries of a router's or switch's guests. */
 struct guest_servers guest_service_upstream(const struct agent *a, const struct object *o);
 

@@ -81,6 +81,11 @@ static void choose_servers_of_switch(const struct agent *a, const struct object 
             guest_servers_add(&r->upstream, &hosts->v[i]);
 }
 
+const struct guest_servers *guest_service_host_servers(const struct agent *a)
+{
+    return &a->guest_service->host_resolver.servers;
+}
+
 /* The table may not have the network yet, and without one the resolver has not been read. */
 struct guest_servers guest_service_upstream(const struct agent *a, const struct object *o)
 {

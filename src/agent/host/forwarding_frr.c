@@ -2,12 +2,11 @@
  *
  * Before Linux 6.17 kar borrows the setting of the whole host. zebra then finds it on and writes
  * nothing, so the fence would stay. Only kard-helper may read FRR's files. */
-#include "agent/converge/converge_inner.h"
-#include "agent/health/host_rules.h"
+#include "agent/converge/converge.h"
 #include "agent/host/root_helper.h"
 #include "netcfg/host/forwarding.h"
 
-enum { RETRY_MS = 30000 };
+enum { POLL_MS = 1000, RETRY_MS = 30000 };
 
 struct forwarding_frr {
     uint64_t stamp;  /* of the state of FRR that has been dealt with */
@@ -54,7 +53,7 @@ static bool work(struct agent *a)
     if (deadline(a) > agent_now(a))
         return false;
     const uint64_t stamp = a->opt.host->frr_stamp(a->opt.host->ctx);
-    f->poll_at = host_rules_next_poll(a);
+    f->poll_at = (agent_now(a) / POLL_MS + 1) * POLL_MS; /* when other polls wake kard, too */
     if (stamp == 0 || stamp == f->stamp)
         return false;
     f->stamp = stamp;
