@@ -124,12 +124,13 @@ class Run:
         for cause in status.get("causes", []):
             found = COMMAND.search(cause["reason"].get("fix", ""))
             commands, earlier = set(re.split(" && | #", found[1]) if found else []), tried[cause["name"]]
-            if commands <= earlier:
+            rules = {rule for command in commands for rule in re.split("for r in '|' '|'; do ", command)}
+            if rules <= earlier:  # kard may have seen half of the last fix
                 continue
             print(f"  {cause['reason']['what']}\n  fix: {found[1]}")
             if earlier or not self.is_fixable:
                 self.violation("fixes", "a second round is needed" if earlier else "an earlier fix has not lasted")
-            earlier |= commands
+            earlier |= rules
             self.lab.shell("n1", found[1])
             if "# to outlast a reboot" in found[1]:
                 self.lab.append("/etc/rc.local", [command for command in commands if command.startswith("nft ")])
