@@ -9,6 +9,7 @@
 # test.vm: kernel 90s 100%
 # needs: vrf bridge_conntrack br_netfilter
 . "$(dirname "$0")/exit_lib.sh"
+. "$(dirname "$0")/open_flows.sh"
 
 guest_on() { # name, bridge, network, host
     ip netns add "$1" && ip -n n1 link add "v-$1" up master "$2" type veth peer name eth0 netns "$1" &&
@@ -64,8 +65,15 @@ all_translated "without tables"
 on n1 iptables-nft -t raw -I PREROUTING -i fwbr -j CT --zone 1 || exit 1
 br_netfilter 1 1
 must 1 switch create lan
+ip -n n1 address add fd00:30::1/64 dev natbr nodad && ip -n behind address add fd00:30::3/64 dev eth0 nodad || exit 1
+on n1 nft 'table inet guest { chain c { type filter hook forward priority 0;
+    iifname fwbr meta l4proto tcp ct state != established tcp dport != 1000 drop; }; }' || exit 1
+opens four tcp behind far 203.0.113.254 1000
+opens six tcp behind n1 fd00:30::1 1000
 sleep 3 # kard reads the host's rules each second
 must 1 router create red --exit host --yes
+goes_on "a guest's own firewall still knows its connection" four behind far
+goes_on "also in IPv6, for which the host sets no zone" six behind n1
 all_translated "the first tenant, with br_netfilter"
 until_none "the broadcast of a bridge's only guest is not invalid" broadcast_arrives in
 on n1 nft 'flush chain ip own in; add rule ip own in iifname lonebr ct state { invalid, new } drop; add rule ip own in udp dport 7001 counter'
@@ -87,6 +95,7 @@ must 1 switch delete guests --yes
 on n1 nft flush chain ip own in
 must 1 router delete red --yes
 all_translated "without a tenant"
+goes_on "and the guest's connection" four behind far
 
 kill "${senders[@]}"
 check_none "no fault in a log" nodes_log_faults

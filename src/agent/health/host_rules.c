@@ -71,6 +71,8 @@ int host_rules_refresh(struct agent *a, struct err *e)
         foreign_rules_free(h->rules);
         h->rules = rules;
         h->is_stale = true;
+        if (h->rendered.zones)
+            converge_invalidate(a, FULL_HOST);
     }
     return r;
 }
@@ -447,6 +449,7 @@ static void host_rules_start(struct agent *a, struct startup *s)
 static void host_rules_render_inputs(struct agent *a, struct render_host *host)
 {
     host->tracking = a->host_rules->rendered;
+    host->foreign_rules = a->host_rules->rules;
 }
 
 static void host_rules_faults(struct agent *a)

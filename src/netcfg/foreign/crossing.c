@@ -7,6 +7,7 @@
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/rtnetlink.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
@@ -251,6 +252,19 @@ void crossing_check(const struct foreign_rules *r, const struct crossing *c, str
         visit(&w, LAYER_IP, NF_INET_FORWARD, in, c->out.name);
         transmit(&w, in);
     }
+}
+
+enum truth bridge_has_zone(const struct foreign_rules *r, const struct netstate *host,
+    const char *bridge, uint8_t family, uint16_t *ret_zone)
+{
+    const struct crossing c = {CROSS_BRIDGED, host, {bridge, true}, {bridge, true},
+        .family = family, .protocol = IPPROTO_TCP, .has_reverse_path = TRUTH_MAYBE};
+    struct objections ignored = {0};
+    struct passage w = {r, &c, {&c, .mark_known = UINT32_MAX}, .objections = &ignored};
+    visit(&w, LAYER_IP, NF_INET_PRE_ROUTING, bridge, "");
+    free(ignored.v);
+    *ret_zone = w.view.zone;
+    return w.view.has_zone;
 }
 
 const struct objection *objections_worst(const struct objections *l)

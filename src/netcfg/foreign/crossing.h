@@ -67,6 +67,10 @@ struct objections {
 /* Appends to `ret`, which then points into the rules and to the crossing's names. */
 void crossing_check(
     const struct foreign_rules *r, const struct crossing *c, struct objections *ret);
+/* Whether the rules give the packets from a bridge a conntrack zone. It is known if they certainly
+ * do. */
+enum truth bridge_has_zone(const struct foreign_rules *r, const struct netstate *host,
+    const char *bridge, uint8_t family, uint16_t *ret_zone);
 /* The first certain one, or else the first; NULL: the packets pass. */
 const struct objection *objections_worst(const struct objections *l);
 enum truth objections_drop(const struct objections *l);

@@ -155,9 +155,11 @@ static struct foreign_expr decode_meta(struct span s)
 
 static struct foreign_expr decode_ct(struct span s)
 {
+    if (get(s, NFTA_CT_DREG).p == NULL && number(s, NFTA_CT_KEY) == NFT_CT_ZONE)
+        return (struct foreign_expr){OP_SET_ZONE, reg(s, NFTA_CT_SREG),
+            .bytes = get(s, NFTA_CT_DIRECTION).p == NULL ? sizeof(uint16_t) : 0};
     if (get(s, NFTA_CT_DREG).p == NULL)
-        return number(s, NFTA_CT_KEY) == NFT_CT_ZONE ? (struct foreign_expr){OP_SET_ZONE}
-                                                     : foreign_act(ACT_CONTINUE);
+        return foreign_act(ACT_CONTINUE);
     return (struct foreign_expr){
         OP_CT, .target = reg(s, NFTA_CT_DREG), .key = number(s, NFTA_CT_KEY)};
 }

@@ -254,6 +254,22 @@ static enum truth set_mark(struct packet_view *p, uint32_t mark, uint32_t known,
     return TRUTH_YES;
 }
 
+/* The first zone that a packet gets before it is tracked is final. */
+static enum truth set_zone(
+    struct packet_view *p, const struct foreign_expr *x, const struct bits *regs, bool is_certain)
+{
+    uint16_t known = x->argument != 0 ? UINT16_MAX : 0;
+    if (p->has_zone != TRUTH_NO || p->state != TRACKED_UNKNOWN)
+        return TRUTH_YES;
+    p->zone = (uint16_t)x->argument;
+    if (x->bytes == sizeof(p->zone)) {
+        memcpy(&p->zone, regs->value + x->source, sizeof(p->zone));
+        memcpy(&known, regs->known + x->source, sizeof(known));
+    }
+    p->has_zone = is_certain && known == UINT16_MAX ? TRUTH_YES : TRUTH_MAYBE;
+    return TRUTH_YES;
+}
+
 static enum truth run_expr(
     const struct run *r, const struct foreign_expr *x, struct bits *regs, bool is_certain)
 {
@@ -291,7 +307,7 @@ static enum truth run_expr(
     case OP_FORGET_MARK:
         return set_mark(p, 0, 0, is_certain);
     case OP_SET_ZONE:
-        return TRUTH_YES;
+        return set_zone(p, x, regs, is_certain);
     case OP_NOTRACK:
         if (p->state == TRACKED_UNKNOWN) /* otherwise it comes too late */
             p->is_untracked = truth_or(p->is_untracked, is_certain ? TRUTH_YES : TRUTH_MAYBE);

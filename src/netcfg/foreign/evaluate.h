@@ -32,6 +32,8 @@ struct packet_view { /* the packet as one chain sees it */
     unsigned src_type, dst_type; /* RTN_…; 0: not known */
     enum tracked_state state;
     enum truth is_untracked; /* by a foreign rule */
+    enum truth has_zone;     /* the same; if certainly, it is `zone` */
+    uint16_t zone;
     uint32_t mark, mark_known;
     bool is_forwarded, reads_state;
 };

@@ -70,7 +70,7 @@ enum foreign_op {
     OP_EDIT_MARK, /* clears the bits of `argument`, and toggles those of `key` */
     OP_FORGET_MARK,
     OP_NOTRACK,
-    OP_SET_ZONE,
+    OP_SET_ZONE, /* to `bytes` of `source`, or else to `argument`; 0: not known */
     OP_VERDICT,
 };
 

@@ -323,7 +323,7 @@ struct foreign_expr xtables_target(const char *name, unsigned revision, const vo
     if (strcmp(name, "NOTRACK") == 0 || (strcmp(name, "CT") == 0 && u.ct.flags & XT_CT_NOTRACK))
         return (struct foreign_expr){OP_NOTRACK};
     if (strcmp(name, "CT") == 0 && (u.ct.zone != 0 || u.ct.flags & XT_CT_ZONE_MARK))
-        return (struct foreign_expr){OP_SET_ZONE};
+        return (struct foreign_expr){OP_SET_ZONE, .argument = u.ct.flags == 0 ? u.ct.zone : 0};
     if (NAME_IS(name, "LOG", "NFLOG", "AUDIT", "TRACE", "TCPMSS", "CHECKSUM", "CLASSIFY", "DSCP",
             "TOS", "CT", "SET", "TEE", "SECMARK", "CONNSECMARK"))
         return foreign_act(ACT_CONTINUE);

@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "base/name.h"
 #include "intent/kinds/router.h"
+#include "netcfg/foreign/crossing.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
 #include "netcfg/nftables/part_foreign_nat.h"
@@ -245,8 +246,7 @@ bool conntrack_is_on(const struct netstate *s, const char *bridge)
 
 static void add_host_wide(struct netstate *to, enum zones_set set, struct datum key)
 {
-    element_add(to, &(struct element){PART_ZONES, set, ELEMENTS_OF_HOST, .key = {key},
-                        .data = {datum_number(ZONE_BRIDGED)}});
+    element_add(to, &(struct element){PART_ZONES, set, ELEMENTS_OF_HOST, .key = {key}});
 }
 
 static bool has_address(const struct netstate *s, const char *link)
@@ -257,18 +257,31 @@ static bool has_address(const struct netstate *s, const char *link)
     return false;
 }
 
-/* The zone that ends an exemption overrides those of the host's rules. Hosts such as Proxmox VE
- * need one for the firewall bridges in front of a NAT bridge, so kar assigns it. */
-static void separate_foreign_bridges(struct renderer *r)
+/* The zone that ends an exemption overrides those of the host's rules, such as that of Proxmox VE
+ * for its firewall bridges. So kar assigns the same, in which their connections are. If it cannot
+ * tell which, it still separates a bridge that the host does not route for. */
+static void repeat_foreign_zones(struct renderer *r)
 {
     const struct netstate *s = r->host->actual;
     struct map parents = MAP_INIT;
+    uint16_t zone;
     for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
         map_set_str(&parents, netif_name(l, NA_PARENT), r);
-    for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
-        if (l->kind == LINK_BRIDGE && !l->ours && netstate_link(r->out, l->name) == NULL &&
-            !has_address(s, l->name) && map_get_str(&parents, l->name) == NULL)
-            add_host_wide(r->out, ZONES_OF_HOST, datum_name(l->name));
+    for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++) {
+        if (l->kind != LINK_BRIDGE || l->ours || netstate_link(r->out, l->name) != NULL)
+            continue;
+        const bool only_bridges = !has_address(s, l->name) &&
+                                  map_get_str(&parents, l->name) == NULL;
+        for (uint8_t family = 4; family <= 6; family += 2) {
+            const enum truth t = bridge_has_zone(r->host->foreign_rules, s, l->name, family, &zone);
+            if (t == TRUTH_YES || (t == TRUTH_MAYBE && only_bridges))
+                element_add(
+                    r->out, &(struct element){PART_ZONES, ZONES_FOREIGN, ELEMENTS_OF_HOST,
+                                .key = {datum_number(family == 4 ? NFPROTO_IPV4 : NFPROTO_IPV6),
+                                    datum_name(l->name)},
+                                .data = {datum_number(t == TRUTH_YES ? zone : ZONE_BRIDGED)}});
+        }
+    }
     map_done(&parents);
 }
 
@@ -278,7 +291,7 @@ void render_untracked(struct renderer *r)
     if (r->host->scope != NULL || !(nft_parts_of(r->out) & 1U << PART_ZONES))
         return;
     if (expected->zones)
-        separate_foreign_bridges(r);
+        repeat_foreign_zones(r);
     if (!expected->frames) {
         add_host_wide(r->out, ZONES_UNTRACKED_FRAMES, datum_number(ETH_P_IP));
         add_host_wide(r->out, ZONES_UNTRACKED_FRAMES, datum_number(ETH_P_IPV6));

@@ -99,6 +99,7 @@ static const struct nft_chain chains[] = {
         {HOST_LINK("iif", "") "accept", "the host tracks it as usual", 0, USE_ROUTED_TUNNELS},
         {"meta l4proto != 17 " HOST_LINK("iif", "") "accept", "the host tracks it as usual", USE_ROUTED_TUNNELS},
         {"ct zone set iifname map @zones_of_host accept", "a tenant has its own addresses"},
+        {"ct zone set meta nfproto . iifname map @zones_foreign accept", "as the host's rules would", USE_FOREIGN_ZONES},
         UNTRACK_ROUTED_IN(WHOLE_4, "ip", "4", USE_TUNNELS4),
         UNTRACK_ROUTED_IN(WHOLE_6, "ip6", "6", USE_TUNNELS6),
         {"meta iifkind \"bridge\" jump nat_passing", "may be between a guest and a switch with NAT", USE_NAT},

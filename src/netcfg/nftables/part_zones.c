@@ -23,6 +23,7 @@ static const struct nft_set sets[] = {
     [ZONES_UNTRACKED_FRAMES] = {TABLE_BRIDGE, "zones_untracked_frames", "untracked bridging", {NFT_PORT}, .type = "typeof meta protocol", .uses = USE_UNTRACKED_FRAMES},
     [ZONES_UNTRACKED_TUNNELS] = {TABLE_INET, "zones_untracked_tunnels", "untracked tunnel", {NFT_NFPROTO}, .uses = USE_UNTRACKED_TUNNELS},
     [ZONES_UNTRACKED_BROADCASTS] = {TABLE_INET, "zones_untracked_broadcasts", "untracked broadcast", {NFT_NFPROTO}, .uses = USE_UNTRACKED_BROADCASTS},
+    [ZONES_FOREIGN] = {TABLE_INET, "zones_foreign", ZONE, {NFT_NFPROTO, NFT_IFNAME}, {NFT_ZONE}, .uses = USE_FOREIGN_ZONES},
     [ZONES_LOST4] = {TABLE_INET, "zones_lost4", "untracked broadcast", {NFT_IFNAME, NFT_IPV4, NFT_IPV4, NFT_PROTO, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS},
     [ZONES_LOST6] = {TABLE_INET, "zones_lost6", "untracked broadcast", {NFT_IFNAME, NFT_IPV6, NFT_IPV6, NFT_PROTO, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS},
 };

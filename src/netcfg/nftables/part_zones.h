@@ -14,7 +14,8 @@ enum zones_set {
     ZONES_UNTRACKED_FRAMES,     /* EtherTypes that are not tracked in other bridges */
     ZONES_UNTRACKED_TUNNELS,    /* IP families in which the packets of overlays are not tracked */
     ZONES_UNTRACKED_BROADCASTS, /* and those of broadcasts that have lost their entry */
-    /* Dynamic, of such broadcasts: bridge, source, destination, protocol, port. */
+    ZONES_FOREIGN, /* IP family, another program's bridge: the zone that its rules give */
+    /* Dynamic, of lost broadcasts: bridge, source, destination, protocol, port. */
     ZONES_LOST4,
     ZONES_LOST6,
 };

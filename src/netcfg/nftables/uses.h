@@ -48,8 +48,9 @@ enum nft_use {
     USE_BRIDGE_TRACKING = 1ULL << 33, /* comes after USE_ZONES, and goes before it */
     USE_UNTRACKED_BROADCASTS = 1ULL << 34,
     USE_FOREIGN_NAT = 1ULL << 35,
+    USE_FOREIGN_ZONES = 1ULL << 36,
 
-    USE_ALL = (1ULL << 36) - 1,
+    USE_ALL = (1ULL << 37) - 1,
     /* Their rules do not look at their sets. The rules of any other use only cost time when its
      * sets are empty. */
     USES_WITHOUT_LOOKUP = USE_UNTRACKED_FRAMES | USE_UNTRACKED_TUNNELS,

@@ -69,6 +69,7 @@ enum render_election {
     ELECTION_DECIDED,
 };
 
+struct foreign_rules;
 struct port_attachment;
 struct router_balancer;
 struct router_forward;
@@ -140,6 +141,7 @@ struct render_host {
     unsigned (*qdiscs_taken)(void *ctx, const char *link);
     void *qdiscs_ctx;
     struct host_tracking tracking;
+    const struct foreign_rules *foreign_rules; /* where `tracking` has zones */
     const struct map *restored_forwarding; /* names of links whose manager wants it on; or NULL */
     bool restores_ipv6_forwarding;         /* the same for the whole host */
     /* Whether a router has stopped answering neighbour discovery; NULL: none has. */
