@@ -204,7 +204,6 @@ scenario_ufw() {
     nsenter --net=/run/netns/far dnsmasq --no-daemon --conf-file=/dev/null --no-resolv --no-hosts \
         --address=/example.org/203.0.113.80 2>/dev/null &
     local server=$! resolv=$LAB_DIR/n1/etc/resolv.conf
-    mkdir -p "${resolv%/*}" && echo "nameserver 203.0.113.254" >"$resolv"
     on n1 sh -c 'ufw allow out on eth0 && ufw default deny outgoing' >/dev/null
     until_none "ufw: the host's own queries are reported" lacks "ufw allow out to 203.0.113.254 port 53" fixes "blocks switch guests"
     run_fixes "blocks switch guests" "ufw allow out"
@@ -213,7 +212,8 @@ scenario_ufw() {
     echo "nameserver 203.0.113.253" >"$resolv"
     until_none "ufw: so is another name server" lacks "to 203.0.113.253 port 53" fixes "blocks switch guests"
     on n1 ufw default allow outgoing >/dev/null
-    rm "$resolv" && kill $server
+    echo "nameserver 203.0.113.254" >"$resolv"
+    kill $server
     ufw_stop
 }
 
