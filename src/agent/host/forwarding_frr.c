@@ -24,7 +24,7 @@ static void on_kernel(struct agent *a, const struct delta *d)
         f->poll_at = f->poll_at ? f->poll_at : agent_now(a);
         return;
     }
-    if (is) /* if somebody turns it off later, FRR does not turn it on again */
+    if (is) /* FRR does not restore a setting that is turned off later */
         *f = (struct forwarding_frr){a->opt.host->frr_stamp(a->opt.host->ctx)};
     f->poll_at = 0;
 }
