@@ -85,6 +85,11 @@ check_has "with the route's MTU" "$(routes_of_kar)" "mtu 1400"
 check "for every connection" "$(for _ in {1..8}; do router_of n1; done | uniq -c | xargs)" "8 second"
 must 1 release switch vmbr0 --yes
 until_is "also on a bridge that is released meanwhile" second router_of n1
+node_kill 1
+on n1 unshare --mount sh -c 'mount -t tmpfs none /var/lib && exec sh "$0" purge' "$lab_source/packaging/debian/kar.postrm"
+check_none "a purge removes that route" routes_of_kar
+node_start 1 && node_ready 1
+until_none "and kard adds it again" lacks "via 2001:db8::202" routes_of_kar
 on first nft delete table inet dead
 until_none "until it is back" routes_of_kar
 check "the host's route is whole" "$(ip -n n1 -6 route show default | grep -c 'nexthop via')" 2
