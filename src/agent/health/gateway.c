@@ -60,7 +60,7 @@ struct gateway {
     time_ms solicit_at;        /* of the next one, or of the verdict */
     const char *neighbor;      /* the last verdict: "answers" or "silent"; NULL: not asked */
     bool may_fail_over;        /* kar leaves this default router while it `is_gone` */
-    bool is_gone;              /* it answers neither pings nor ARP or neighbour discovery */
+    enum truth is_gone;        /* it answers neither pings nor ARP or neighbour discovery */
     bool shares;               /* an ECMP next hop: the route survives its failure */
     struct prefix dst, subnet; /* of its route; of our source address */
     struct echo_answer last;
@@ -128,8 +128,11 @@ static void gateway_add(
 {
     struct gateways *l = a->gateways;
     const struct netstate *actual = converge_last_actual(a), *desired = converge_desired(a);
-    struct gateway g = {
-        .agent = a, .object = r->owner, .ask = {.to = h->via}, .shares = r->more_n > 0};
+    struct gateway g = {.agent = a,
+        .object = r->owner,
+        .ask = {.to = h->via},
+        .is_gone = TRUTH_MAYBE,
+        .shares = r->more_n > 0};
     /* A guest answers the gateway of its own node, and its stop is no fault of the overlay. */
     if (overlay_is_routed(intent_get(intent_in_effect(a), &r->owner)))
         return;
@@ -213,7 +216,7 @@ static void set_silent(struct gateway *g, bool silent)
     g->is_unchecked = false;
 }
 
-static void set_gone(struct gateway *g, bool is_gone)
+static void set_gone(struct gateway *g, enum truth is_gone)
 {
     if (g->may_fail_over && is_gone != g->is_gone)
         converge_invalidate(g->agent, FULL_HOST);
@@ -273,7 +276,7 @@ static void resolved(struct gateway *g, bool answers)
 {
     g->resolving = false;
     g->neighbor = answers ? "answers" : "silent";
-    set_gone(g, !answers);
+    set_gone(g, answers ? TRUTH_NO : TRUTH_YES);
     if (g->targets_n == 0)
         set_silent(g, !answers);
 }
@@ -333,7 +336,7 @@ static void ping_answered(void *ctx, const struct echo_answer *answer)
         targets_forget(g);
     }
     if (answer->heard)
-        set_gone(g, false);
+        set_gone(g, TRUTH_NO);
     if (!g->resolving)
         g->neighbor = NULL;
     if (g->targets_n == 0 && !g->resolving)
@@ -456,14 +459,17 @@ bool gateways_each(const struct agent *a, size_t *cursor, struct gateway_check *
     return false;
 }
 
-static bool router_is_gone(void *ctx, const char *link, const struct ip *via)
+static enum truth router_is_gone(void *ctx, const char *link, const struct ip *via)
 {
     const struct gateways *l = ctx;
-    for (size_t i = 0; i < l->n; i++)
-        if (l->v[i]->is_gone && ip_cmp(&l->v[i]->ask.to, via) == 0 &&
-            strcmp(l->v[i]->ask.link, link) == 0)
-            return true;
-    return false;
+    enum truth is_gone = TRUTH_MAYBE;
+    for (size_t i = 0; is_gone != TRUTH_YES && i < l->n; i++) {
+        const struct gateway *g = l->v[i];
+        if (g->is_gone != TRUTH_MAYBE && ip_cmp(&g->ask.to, via) == 0 &&
+            strcmp(g->ask.link, link) == 0)
+            is_gone = g->is_gone;
+    }
+    return is_gone;
 }
 
 static void add_render_inputs(struct agent *a, struct render_host *host)

@@ -31,13 +31,25 @@ static bool precedes(const struct netroute *a, const struct netroute *b)
     return a->metric != b->metric ? a->metric < b->metric : a->preference > b->preference;
 }
 
+/* Until a router has been checked, as after a restart of kard, a route of kar that avoids it stays.
+ */
+static bool is_gone(const struct renderer *r, const struct netroute *x, const struct nethop *h)
+{
+    const struct netstate *s = r->host->actual;
+    const enum truth checked = r->host->router_is_gone(r->host->router_ctx, h->link, &h->via);
+    for (const struct netroute *y = s->routes.v; checked == TRUTH_MAYBE && y < VEC_END(&s->routes);
+         y++)
+        if (y->proto == NET_PROTO && route_may_fail_over(s, y) && y->metric < x->metric &&
+            (ip_cmp(&y->via, &h->via) != 0 || strcmp(y->link, h->link) != 0))
+            return true;
+    return checked == TRUTH_YES;
+}
+
 static void consider(const struct renderer *r, const struct netroute *x, struct best_routers *best)
 {
     for (size_t i = 0; route_may_fail_over(r->host->actual, x) && i <= x->more_n; i++) {
         const struct nethop h = netroute_hop(x, i);
-        struct router *slot = r->host->router_is_gone(r->host->router_ctx, h.link, &h.via)
-                                  ? &best->gone
-                                  : &best->working;
+        struct router *slot = is_gone(r, x, &h) ? &best->gone : &best->working;
         if (render_exists(r, render_ip_link(r, h.link)) &&
             (slot->route == NULL || precedes(x, slot->route)))
             *slot = (struct router){x, h};
