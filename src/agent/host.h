@@ -10,6 +10,7 @@
 
 #include "base/addr.h"
 #include "base/err.h"
+#include "base/time.h"
 
 enum check_result { CHECK_OK, CHECK_WARN, CHECK_FAIL };
 
@@ -111,8 +112,8 @@ struct host {
     void (*dhcp_files)(void *ctx, const char *link, uint32_t index, struct host_files *ret);
     /* Whether the network manager is known to be applying its configuration. May be NULL. */
     bool (*manager_is_running)(void *ctx);
-    /* Changes when FRR starts or its configuration is saved; 0: it has not run. May be NULL. */
-    uint64_t (*frr_stamp)(void *ctx);
+    /* The wall time at which FRR last started or was configured; 0: it has not run. May be NULL. */
+    time_ms (*frr_changed)(void *ctx);
     /* Over the last interval of some seconds; false: not known yet. May be NULL. */
     bool (*interrupt_load)(void *ctx, struct interrupt_load *ret);
     /* The entries of the conntrack table, and its size; false: it has none. May be NULL. */

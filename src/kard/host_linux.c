@@ -360,22 +360,25 @@ static bool manager_is_running(void *ctx)
     return host_files_ifupdown2_is_running();
 }
 
-static uint64_t changed_ns(const char *root, const char *file)
+static time_ms changed_at(const char *root, const char *file)
 {
     struct stat st;
     char *path = mem_printf("%s%s", root, file);
     const bool exists = stat(path, &st) == 0;
     free(path);
-    return exists ? (uint64_t)st.st_mtim.tv_sec * 1000000000 + (uint64_t)st.st_mtim.tv_nsec : 0;
+    return exists ? (time_ms)st.st_ctim.tv_sec * 1000 + st.st_ctim.tv_nsec / 1000000 : 0;
 }
 
-static uint64_t frr_stamp(void *ctx)
+static time_ms frr_changed(void *ctx)
 {
     const char *root = ((const struct linux_host *)ctx)->guests.root;
-    const uint64_t started = changed_ns(root, "/run/frr");
-    return started != 0
-               ? started + changed_ns(root, "/etc/frr") + changed_ns(root, "/etc/frr/frr.conf")
-               : 0;
+    static const char *const saved[] = {"/etc/frr", "/etc/frr/frr.conf"};
+    time_ms last = changed_at(root, "/run/frr");
+    for (size_t i = 0; last != 0 && i < ARRAY_LEN(saved); i++) {
+        const time_ms at = changed_at(root, saved[i]);
+        last = at > last ? at : last;
+    }
+    return last;
 }
 
 static void dhcp_files(void *ctx, const char *link, uint32_t index, struct host_files *ret)
@@ -419,7 +422,7 @@ struct host *host_linux_new(const char *store_dir, const char *root)
         .files = files,
         .dhcp_files = dhcp_files,
         .manager_is_running = manager_is_running,
-        .frr_stamp = frr_stamp,
+        .frr_changed = frr_changed,
         .interrupt_load = interrupt_load,
         .conntrack = conntrack,
         .doctor = doctor,

@@ -27,6 +27,8 @@ router_dies() { # name
         chain out { type filter hook output priority 0; policy drop; }; }' || exit 1
 }
 routes_of_kar() { ip -n n1 -6 route show default proto 86; }
+metrics_of_gateways() { node 1 metrics | grep ^kar_gateway_reached; }
+restart() { node_kill 1 && node_start 1 && node_ready 1; }
 routers() { ip -n n1 -6 route show default proto ra | wc -l; }
 router_of() { ask "$1" $ANYCAST 80 | cut -d ' ' -f 1; } # namespace
 routed() { /usr/bin/python3 -BS "$lab_source/tests/netns/one_way.py" far,db,fd00:77::5; }
@@ -55,7 +57,7 @@ until_is "a guest uses the preferred router" first router_of vm
 
 # --- the default routers ---
 router_dies second
-until_none "kar sees that the other router is dead" lacks '} 0' eval 'node 1 metrics | grep ^kar_gateway_reached'
+until_none "kar sees that the other router is dead" lacks '} 0' metrics_of_gateways
 check_none "and adds no route for that" routes_of_kar
 on second nft delete table inet dead
 router_dies first
@@ -64,8 +66,12 @@ until_is "and so does a guest" second router_of vm
 must 1 switch create other
 check "also after another change" "$(router_of n1)" second
 until_none "which is no fault" quietly node 1 status
-node_kill 1 && node_start 1 && node_ready 1
-until_is "it does so after a restart of kard, too" second router_of n1
+ip -n n1 -6 monitor route >"$LAB_DIR/route-events" &
+monitor=$!
+restart
+until_none "kard checks the routers again after a restart" lacks '} 0' metrics_of_gateways
+kill $monitor
+check_none "and has kept its route until then" found 'default.*proto 86' <"$LAB_DIR/route-events"
 on first nft delete table inet dead
 until_is "the host returns to it" first router_of n1
 check_none "without a route of kar" routes_of_kar
@@ -104,6 +110,15 @@ sleep 3 # kard looks at FRR each second
 check_none "FRR alone does not make the host route" routed
 frr_configured " ipv6  forwarding"
 until_is "its setting does" far-db/6 routed
+frr_load n1 <<<"no ipv6 forwarding"
+until_is "FRR turns it off without saving" 86 on n1 cat /proc/sys/net/ipv6/conf/all/forwarding
+restart
+sleep 3
+check_none "which outlasts a restart of kard" routed
+node_kill 1
+frr_configured "ipv6 forwarding"
+node_start 1 && node_ready 1
+until_is "a change while kard is down counts" far-db/6 routed
 must 1 switch delete guests --yes
 check "also without kar's guests" "$(routed)" far-db/6
 check_none "the log" nodes_log_faults

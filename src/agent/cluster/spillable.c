@@ -9,7 +9,7 @@
 
 /* A name that ends with a slash is a prefix. */
 static const char *const KEYS[] = {
-    "addresses", "attached/", "baseline", "baseline/", "boot", "bootwait", "detached",
+    "addresses", "attached/", "baseline", "baseline/", "boot", "bootwait", "detached", "frr",
     "dhcp-client/", "held/", "hostrows", "lease/", "lost_nics", "repair/", "repairs", "shared",
     "guest-lease/", /* guests can start on a full disk; other nodes keep their leases too */
     "alive",        /* or a restart would take the time since the disk failed for an outage */
