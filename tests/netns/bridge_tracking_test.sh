@@ -4,10 +4,11 @@
 #
 #     plain ─────────┬─ natbr ── n1 ── eth2 ── far
 #     behind ── fwbr ┘             └── lonebr ── lone
+#     untagged ── vnet, tagged ── trunk.7 ── vrf_sdn
 #
 # test: netnslong 1s 15%
 # test.vm: kernel 90s 100%
-# needs: vrf bridge_conntrack br_netfilter
+# needs: vrf vlan bridge_conntrack br_netfilter
 . "$(dirname "$0")/exit_lib.sh"
 . "$(dirname "$0")/open_flows.sh"
 
@@ -70,10 +71,27 @@ on n1 nft 'table inet guest { chain c { type filter hook forward priority 0;
     iifname fwbr meta l4proto tcp ct state != established tcp dport != 1000 drop; }; }' || exit 1
 opens four tcp behind far 203.0.113.254 1000
 opens six tcp behind n1 fd00:30::1 1000
+# Proxmox VE's SDN gives the interfaces of a VRF their zone by a map.
+ip -n n1 -batch - <<<"link add vrf_sdn up type vrf table 1001
+    link add vnet up master vrf_sdn type bridge
+    address add 172.32.0.1/24 dev vnet
+    link add trunk up type bridge
+    link add trunk.7 link trunk up master vrf_sdn type vlan id 7
+    address add 172.33.0.1/24 dev trunk.7" || exit 1
+guest_on untagged vnet 172.32.0 2
+guest_on tagged trunk 172.34.0 2
+ip -n tagged -batch - <<<"link add eth0.7 link eth0 up type vlan id 7
+    address add 172.33.0.2/24 dev eth0.7" || exit 1
+on n1 nft 'table inet sdn { chain c { type filter hook prerouting priority -310;
+    ct zone set iifname map { "vrf_sdn" : 16384, "vnet" : 16384, "trunk.7" : 16384 }; }
+    chain in { type filter hook input priority 0; udp dport 7002 ct zone 16384 counter; }; }' || exit 1
 sleep 3 # kard reads the host's rules each second
 must 1 router create red --exit host --yes
 goes_on "a guest's own firewall still knows its connection" four behind far
 goes_on "also in IPv6, for which the host sets no zone" six behind n1
+on untagged socat -u - UDP4:172.32.0.1:7002 <<<x
+on tagged socat -u - UDP4:172.33.0.1:7002 <<<x
+until_none "a VRF's bridge and VLAN stay in its zone" lacks "packets 2 " on n1 nft list chain inet sdn in
 all_translated "the first tenant, with br_netfilter"
 until_none "the broadcast of a bridge's only guest is not invalid" broadcast_arrives in
 on n1 nft 'flush chain ip own in; add rule ip own in iifname lonebr ct state { invalid, new } drop; add rule ip own in udp dport 7001 counter'

@@ -294,7 +294,8 @@ static void take_elements(struct foreign_rules *r, struct foreign_table *t, stru
     for (struct span list = get(m, NFTA_SET_ELEM_LIST_ELEMENTS), x;
          s->is_listed && next(&list, &x);) {
         struct span first = constant(x, NFTA_SET_ELEM_KEY),
-                    last = constant(x, NFTA_SET_ELEM_KEY_END);
+                    last = constant(x, NFTA_SET_ELEM_KEY_END),
+                    data = constant(x, NFTA_SET_ELEM_DATA);
         struct foreign_element e = {.verdict = verdict(t, get(x, NFTA_SET_ELEM_DATA)),
             .ends_interval = number(x, NFTA_SET_ELEM_FLAGS) & NFT_SET_ELEM_INTERVAL_END};
         s->is_listed = is_plain(s, x) && s->n < FOREIGN_SET_MAX && r->items++ < FOREIGN_ITEMS_MAX;
@@ -302,6 +303,10 @@ static void take_elements(struct foreign_rules *r, struct foreign_table *t, stru
             return;
         memcpy(e.first, first.p, first.n);
         memcpy(e.last, last.n == first.n ? last.p : first.p, first.n);
+        if (data.n > 0 && data.n <= sizeof(e.data)) {
+            memcpy(e.data, data.p, data.n);
+            e.data_bytes = (uint8_t)data.n;
+        }
         VEC_PUSH(s, e);
     }
 }

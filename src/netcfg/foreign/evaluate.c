@@ -238,10 +238,15 @@ static enum truth element_matches(
 static enum truth look_up(const struct foreign_expr *x, struct bits *regs)
 {
     enum truth t = x->set->is_listed ? TRUTH_NO : TRUTH_MAYBE;
-    for (size_t i = 0; x->set->is_listed && i < x->set->n && t != TRUTH_YES; i++)
-        t = truth_or(t, element_matches(x, &x->set->v[i], regs));
+    const struct foreign_element *e = NULL;
+    for (size_t i = 0; x->set->is_listed && i < x->set->n && t != TRUTH_YES; i++) {
+        e = &x->set->v[i];
+        t = truth_or(t, element_matches(x, e, regs));
+    }
     if (x->set->flags & NFT_SET_MAP)
         load_unknown(regs, x->target);
+    if (t == TRUTH_YES && e->data_bytes > 0)
+        load(regs, x->target, e->data, NULL, e->data_bytes);
     return truth_unless(x->inverts, t);
 }
 

@@ -41,7 +41,8 @@ struct foreign_verdict {
 struct foreign_element {
     uint8_t first[FOREIGN_VALUE_BYTES], last[FOREIGN_VALUE_BYTES];
     struct foreign_verdict verdict;
-    bool ends_interval; /* only while decoding */
+    uint8_t data[sizeof(uint32_t)], data_bytes; /* of a map to marks or zones; 0 bytes: not known */
+    bool ends_interval;                         /* only while decoding */
 };
 
 struct foreign_set {

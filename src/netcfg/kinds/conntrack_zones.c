@@ -15,6 +15,7 @@
 #include "netcfg/foreign/crossing.h"
 #include "netcfg/kinds/router.h"
 #include "netcfg/kinds/router_exit.h"
+#include "netcfg/nftables/host_links.h"
 #include "netcfg/nftables/part_foreign_nat.h"
 #include "netcfg/nftables/part_zones.h"
 #include "netcfg/rows/row.h"
@@ -257,9 +258,9 @@ static bool has_address(const struct netstate *s, const char *link)
     return false;
 }
 
-/* The zone that ends an exemption overrides those of the host's rules, such as that of Proxmox VE
- * for its firewall bridges. So kar assigns the same, in which their connections are. If it cannot
- * tell which, it still separates a bridge that the host does not route for. */
+/* The zone that ends an exemption overrides those of the host's rules, such as Proxmox VE's
+ * for its firewall bridges and VRFs. So kar assigns the same, in which their connections are. If it
+ * cannot tell which, it still separates a bridge that the host does not route for. */
 static void repeat_foreign_zones(struct renderer *r)
 {
     const struct netstate *s = r->host->actual;
@@ -268,9 +269,9 @@ static void repeat_foreign_zones(struct renderer *r)
     for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++)
         map_set_str(&parents, netif_name(l, NA_PARENT), r);
     for (const struct netif *l = s->links.v; l < VEC_END(&s->links); l++) {
-        if (l->kind != LINK_BRIDGE || l->ours || netstate_link(r->out, l->name) != NULL)
+        if (!may_run_over_bridge(s, l) || l->ours || netstate_link(r->out, l->name) != NULL)
             continue;
-        const bool only_bridges = !has_address(s, l->name) &&
+        const bool only_bridges = l->kind == LINK_BRIDGE && !has_address(s, l->name) &&
                                   map_get_str(&parents, l->name) == NULL;
         for (uint8_t family = 4; family <= 6; family += 2) {
             const enum truth t = bridge_has_zone(r->host->foreign_rules, s, l->name, family, &zone);

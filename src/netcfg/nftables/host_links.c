@@ -16,9 +16,8 @@ static bool may_have_zone(const struct netif *l)
            (l->ours && (l->kind == LINK_VETH || linkkind_is_tunnel(l->kind)));
 }
 
-/* Its frames may have been exempted from tracking in that bridge. The parent of a macvlan device
- * and its like is not known by name. */
-static bool may_run_over_bridge(const struct netstate *s, const struct netif *l)
+/* The parent of a macvlan device and its like is not known by name. */
+bool may_run_over_bridge(const struct netstate *s, const struct netif *l)
 {
     for (int depth = 0; l != NULL && depth < NESTING_MAX; depth++) {
         if (l->kind == LINK_BRIDGE || (l->kind == LINK_OTHER && l->parent_index != 0))

@@ -25,5 +25,7 @@ struct host_links { /* sorted keys; the owner frees v */
 void host_links_find(const struct netstate *s, struct host_links *ret);
 void host_links_sort(struct host_links *l);
 bool host_links_equal(const struct host_links *a, const struct host_links *b);
+/* Whether its frames may have been exempted from tracking in a bridge. */
+bool may_run_over_bridge(const struct netstate *s, const struct netif *l);
 
 #endif
