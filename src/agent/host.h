@@ -112,7 +112,7 @@ struct host {
     void (*dhcp_files)(void *ctx, const char *link, uint32_t index, struct host_files *ret);
     /* Whether the network manager is known to be applying its configuration. May be NULL. */
     bool (*manager_is_running)(void *ctx);
-    /* The wall time at which FRR last started or was configured; 0: it has not run. May be NULL. */
+    /* The wall time at which FRR's files last changed; 0: it has not run. May be NULL. */
     time_ms (*frr_changed)(void *ctx);
     /* Over the last interval of some seconds; false: not known yet. May be NULL. */
     bool (*interrupt_load)(void *ctx, struct interrupt_load *ret);

@@ -87,11 +87,15 @@ int verb_bgp(const struct request *q, struct value *result, struct err *e)
 int verb_frr_forwarding(const struct request *q, struct value *result, struct err *e)
 {
     const int zebra = system_connect("/run/frr/zebra.vty");
-    char *text = system_text(
+    char *file = system_resolve(
         system_exists("/etc/frr/frr.conf") ? "/etc/frr/frr.conf" : "/etc/frr/zebra.conf");
+    char *text = system_text(file);
     (void)q, (void)e;
     value_set_bool(result, "ipv6", zebra >= 0 && text != NULL && frr_parse_forwards_ipv6(text));
+    value_set_int(result, "started", system_modified("/run/frr/zebra.vty"));
+    value_set_int(result, "saved", system_modified(file));
     free(text);
+    free(file);
     if (zebra >= 0)
         close(zebra);
     return 0;

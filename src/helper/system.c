@@ -267,6 +267,14 @@ uint32_t system_owner(const char *path)
     return lstat(REAL(path), &s) == 0 ? s.st_uid : UINT32_MAX;
 }
 
+time_ms system_modified(const char *path)
+{
+    struct stat s;
+    return lstat(REAL(path), &s) == 0
+               ? (time_ms)s.st_mtim.tv_sec * 1000 + s.st_mtim.tv_nsec / 1000000
+               : 0;
+}
+
 void system_numbers(const char *path, size_t max, struct numbers *ret)
 {
     DIR *dir = opendir(REAL(path));

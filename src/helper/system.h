@@ -4,6 +4,7 @@
 #define KAR_HELPER_SYSTEM_H
 
 #include "base/err.h"
+#include "base/time.h"
 #include "helper/text.h"
 
 /* "" is the host's own. The text must outlive all calls. */
@@ -45,6 +46,8 @@ struct system_link {
 struct system_link system_link(const char *path);
 /* UINT32_MAX: the file does not exist. */
 uint32_t system_owner(const char *path);
+/* The wall time of its last modification; 0: the file does not exist. */
+time_ms system_modified(const char *path);
 struct numbers {
     uint32_t *v;
     size_t n, cap;

@@ -366,7 +366,7 @@ static time_ms changed_at(const char *root, const char *file)
     char *path = mem_printf("%s%s", root, file);
     const bool exists = stat(path, &st) == 0;
     free(path);
-    return exists ? (time_ms)st.st_ctim.tv_sec * 1000 + st.st_ctim.tv_nsec / 1000000 : 0;
+    return exists ? (time_ms)st.st_mtim.tv_sec * 1000 + st.st_mtim.tv_nsec / 1000000 : 0;
 }
 
 static time_ms frr_changed(void *ctx)

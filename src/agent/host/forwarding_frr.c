@@ -13,7 +13,7 @@
 enum {
     POLL_MS = 1000,
     RETRY_MS = 30000,
-    APPLIED_MS = 60000, /* after its start, FRR has long loaded its configuration */
+    APPLIED_MS = 15000, /* after its start, FRR has loaded its configuration */
 };
 
 static const char KEY[] = "frr";
@@ -67,7 +67,9 @@ static void on_answer(struct agent *a, void *ctx, const struct value *result, co
         return;
     if (e)
         *f = (struct forwarding_frr){f->applied, .poll_at = agent_now(a) + RETRY_MS};
-    f->is_wanted = !e && value_get_bool(result, "ipv6", false);
+    f->is_wanted = !e && value_get_bool(result, "ipv6", false) &&
+                   (value_get_int(result, "started", 0) > f->applied ||
+                       value_get_int(result, "saved", 0) > f->applied);
     if (f->is_wanted)
         converge_invalidate(a, FULL_HOST);
 }
