@@ -32,11 +32,14 @@
 #include "schema/hop.h"
 
 enum { SOLICITS = 3, SOLICIT_EACH_MS = 300, REPLIES_MAX = 4096 };
+enum { FIRST_CHECKS_MS = 4 * GATEWAY_EACH_MS, SUBNET_LEN = 64 };
 
 struct gateways {
     struct gateway **v;
     size_t n, cap;
-    time_ms at; /* of the next ping */
+    time_ms at;         /* of the next ping */
+    time_ms checked_at; /* when the first checks will have ended; 0: no render yet; TIME_NEVER: they
+                           have */
 };
 
 struct target {
@@ -59,8 +62,8 @@ struct gateway {
     unsigned solicits;         /* sent so far in this check */
     time_ms solicit_at;        /* of the next one, or of the verdict */
     const char *neighbor;      /* the last verdict: "answers" or "silent"; NULL: not asked */
-    bool may_fail_over;        /* kar leaves this default router while it `is_gone` */
-    enum truth is_gone;        /* it answers neither pings nor ARP or neighbour discovery */
+    bool may_fail_over;        /* kar leaves this router while it `is_gone` */
+    bool is_gone;              /* it answers neither pings nor ARP or neighbour discovery */
     bool shares;               /* an ECMP next hop: the route survives its failure */
     struct prefix dst, subnet; /* of its route; of our source address */
     struct echo_answer last;
@@ -128,18 +131,15 @@ static void gateway_add(
 {
     struct gateways *l = a->gateways;
     const struct netstate *actual = converge_last_actual(a), *desired = converge_desired(a);
-    struct gateway g = {.agent = a,
-        .object = r->owner,
-        .ask = {.to = h->via},
-        .is_gone = TRUTH_MAYBE,
-        .shares = r->more_n > 0};
+    struct gateway g = {
+        .agent = a, .object = r->owner, .ask = {.to = h->via}, .shares = r->more_n > 0};
     /* A guest answers the gateway of its own node, and its stop is no fault of the overlay. */
     if (overlay_is_routed(intent_get(intent_in_effect(a), &r->owner)))
         return;
     memcpy(g.ask.link, h->link, sizeof(g.ask.link));
     g.subnet = address_beside(actual, h);
     g.ask.from = g.subnet.ip;
-    g.may_fail_over = route_may_fail_over(desired, r);
+    g.may_fail_over = host_may_fail_over(desired) && route_may_fail_over(r);
     const bool is_checked = ID_IS_ZERO(&r->owner)
                                 ? g.may_fail_over
                                 : converge_state(a, &r->owner, NULL, NULL) == OBJ_ACTIVE;
@@ -160,18 +160,31 @@ static void gateway_add(
     VEC_PUSH(l, x);
 }
 
-/* With a single router there is nothing to fail over to. */
+/* With a single route beyond the host's subnets there is nothing to fail over to. */
+static bool has_alternatives(const struct netstate *s)
+{
+    size_t n = 0;
+    for (const struct netroute *r = s->routes.v; r < VEC_END(&s->routes); r++)
+        if (r->dst.ip.family == 6 && (r->via.family != 0 || r->dst.len < SUBNET_LEN))
+            n += 1U + r->more_n;
+    return n > 1;
+}
+
 static void add_routers_of_host(struct agent *a, struct gateways *was)
 {
-    const struct netstate *actual = converge_last_actual(a), *desired = converge_desired(a);
-    size_t n = 0;
-    for (const struct netroute *r = actual->routes.v; r < VEC_END(&actual->routes); r++)
-        n += route_may_fail_over(desired, r) ? 1U + r->more_n : 0;
-    for (const struct netroute *r = actual->routes.v; n > 1 && r < VEC_END(&actual->routes); r++)
-        for (size_t k = 0; netroute_is_hosts(r) && k <= r->more_n; k++) {
+    const struct netstate *s = converge_last_actual(a);
+    struct map seen = MAP_INIT;
+    char via[IP_TEXT];
+    if (!host_may_fail_over(converge_desired(a)) || !has_alternatives(s))
+        return;
+    for (const struct netroute *r = s->routes.v; r < VEC_END(&s->routes); r++)
+        for (size_t k = 0; netroute_is_hosts(r) && route_may_fail_over(r) && k <= r->more_n; k++) {
             const struct nethop h = netroute_hop(r, k);
-            gateway_add(a, r, &h, was);
+            if (!map_set_str(
+                    &seen, what("%s %s %d", h.link, ip_format(&h.via, via), r->metric <= 1), a))
+                gateway_add(a, r, &h, was);
         }
+    map_done(&seen);
 }
 
 static void on_change(struct agent *a, const struct delta *d)
@@ -183,13 +196,13 @@ static void on_change(struct agent *a, const struct delta *d)
         return;
     struct gateways *l = a->gateways, was = *l;
     const struct netstate *desired = converge_desired(a);
-    *l = (struct gateways){.at = TIME_NEVER};
+    *l = (struct gateways){.at = TIME_NEVER, .checked_at = was.checked_at};
     for (size_t i = 0; a->opt.echo && i < desired->routes.n; i++) {
         const struct netroute *r = &desired->routes.v[i];
         if (r->metric == ANNOUNCE_METRIC &&
             router_announces(intent_get(intent_in_effect(a), &r->owner)))
             continue; /* its next hop is the router itself */
-        for (size_t k = 0; k <= r->more_n; k++) {
+        for (size_t k = 0; !r->fails_over && k <= r->more_n; k++) {
             struct nethop h = netroute_hop(r, k);
             gateway_add(a, r, &h, &was);
         }
@@ -216,7 +229,7 @@ static void set_silent(struct gateway *g, bool silent)
     g->is_unchecked = false;
 }
 
-static void set_gone(struct gateway *g, enum truth is_gone)
+static void set_gone(struct gateway *g, bool is_gone)
 {
     if (g->may_fail_over && is_gone != g->is_gone)
         converge_invalidate(g->agent, FULL_HOST);
@@ -276,7 +289,7 @@ static void resolved(struct gateway *g, bool answers)
 {
     g->resolving = false;
     g->neighbor = answers ? "answers" : "silent";
-    set_gone(g, answers ? TRUTH_NO : TRUTH_YES);
+    set_gone(g, !answers);
     if (g->targets_n == 0)
         set_silent(g, !answers);
 }
@@ -336,7 +349,7 @@ static void ping_answered(void *ctx, const struct echo_answer *answer)
         targets_forget(g);
     }
     if (answer->heard)
-        set_gone(g, TRUTH_NO);
+        set_gone(g, false);
     if (!g->resolving)
         g->neighbor = NULL;
     if (g->targets_n == 0 && !g->resolving)
@@ -345,7 +358,9 @@ static void ping_answered(void *ctx, const struct echo_answer *answer)
 
 static time_ms gateways_deadline(const struct agent *a)
 {
-    return a->gateways->n ? a->gateways->at : TIME_NEVER;
+    const struct gateways *l = a->gateways;
+    const time_ms at = l->n ? l->at : TIME_NEVER;
+    return l->checked_at && l->checked_at < at ? l->checked_at : at;
 }
 
 static void checks_run(struct agent *a)
@@ -378,6 +393,10 @@ static bool gateways_look(struct agent *a)
     struct gateways *l = a->gateways;
     if (l->n > 0 && l->at <= agent_now(a))
         checks_run(a);
+    if (l->checked_at && l->checked_at <= agent_now(a)) {
+        l->checked_at = TIME_NEVER;
+        converge_invalidate(a, FULL_HOST);
+    }
     return false;
 }
 
@@ -459,23 +478,25 @@ bool gateways_each(const struct agent *a, size_t *cursor, struct gateway_check *
     return false;
 }
 
-static enum truth router_is_gone(void *ctx, const char *link, const struct ip *via)
+static bool router_is_gone(void *ctx, const char *link, const struct ip *via)
 {
     const struct gateways *l = ctx;
-    enum truth is_gone = TRUTH_MAYBE;
-    for (size_t i = 0; is_gone != TRUTH_YES && i < l->n; i++) {
-        const struct gateway *g = l->v[i];
-        if (g->is_gone != TRUTH_MAYBE && ip_cmp(&g->ask.to, via) == 0 &&
-            strcmp(g->ask.link, link) == 0)
-            is_gone = g->is_gone;
-    }
-    return is_gone;
+    for (size_t i = 0; i < l->n; i++)
+        if (l->v[i]->is_gone && ip_cmp(&l->v[i]->ask.to, via) == 0 &&
+            strcmp(l->v[i]->ask.link, link) == 0)
+            return true;
+    return false;
 }
 
 static void add_render_inputs(struct agent *a, struct render_host *host)
 {
+    struct gateways *l = a->gateways;
+    if (!l->checked_at)
+        l->checked_at = host_may_fail_over(host->actual) ? agent_now(a) + FIRST_CHECKS_MS
+                                                         : TIME_NEVER;
     host->router_is_gone = router_is_gone;
-    host->router_ctx = a->gateways;
+    host->router_ctx = l;
+    host->routers_are_unchecked = l->checked_at != TIME_NEVER;
 }
 
 static void gateways_done(struct agent *a)

@@ -3,7 +3,6 @@
 #define KAR_NETCFG_RENDER_H
 
 #include "base/buf.h"
-#include "netcfg/foreign/crossing.h"
 #include "netcfg/host/bootwait.h"
 #include "netcfg/host/borrow.h"
 #include "netcfg/host/hostrows.h"
@@ -70,6 +69,7 @@ enum render_election {
     ELECTION_DECIDED,
 };
 
+struct foreign_rules;
 struct port_attachment;
 struct router_balancer;
 struct router_forward;
@@ -144,11 +144,11 @@ struct render_host {
     const struct foreign_rules *foreign_rules; /* where `tracking` has zones */
     const struct map *restored_forwarding; /* names of links whose manager wants it on; or NULL */
     bool restores_ipv6_forwarding;         /* the same for the whole host */
-    /* Whether a router has stopped answering neighbour discovery. TRUTH_MAYBE: not checked yet. May
-     * be NULL. */
-    enum truth (*router_is_gone)(void *ctx, const char *link, const struct ip *via);
+    /* Whether a router has stopped answering neighbour discovery; NULL: none has. */
+    bool (*router_is_gone)(void *ctx, const char *link, const struct ip *via);
     void *router_ctx;
-    bool awaits_first_guest; /* since a boot, so the host's forwarding is not needed yet */
+    bool routers_are_unchecked; /* kard has just started */
+    bool awaits_first_guest;    /* since a boot, so the host's forwarding is not needed yet */
 };
 
 /* Objects whose verdict is not admitted are left out with a note, so are those whose need the

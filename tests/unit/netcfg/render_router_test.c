@@ -178,10 +178,10 @@ static void forwarding_that_another_program_turns_on_stays(void **state)
     world_close(&w);
 }
 
-static enum truth first_is_gone(void *ctx, const char *link, const struct ip *via)
+static bool first_is_gone(void *ctx, const char *link, const struct ip *via)
 {
     (void)ctx, (void)link;
-    return via->b[15] == 1 ? TRUTH_YES : TRUTH_NO;
+    return via->b[15] == 1;
 }
 
 static void a_failover_keeps_the_hosts_routes_on_a_link_that_is_taken_over(void **state)

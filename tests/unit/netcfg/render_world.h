@@ -18,7 +18,7 @@ struct world {
     struct hostrows hostrows;  /* that moved, as the agent stores them */
     const struct bootwaits *bootwaits;
     const struct render_gate *gate;
-    enum truth (*router_is_gone)(void *ctx, const char *link, const struct ip *via);
+    bool (*router_is_gone)(void *ctx, const char *link, const struct ip *via);
     unsigned (*target_health)(void *ctx, const struct object *router,
         const struct router_balancer *b, const struct router_forward *target);
     time_ms wall;
