@@ -37,9 +37,9 @@ enum { FIRST_CHECKS_MS = 4 * GATEWAY_EACH_MS, SUBNET_LEN = 64 };
 struct gateways {
     struct gateway **v;
     size_t n, cap;
-    time_ms at;         /* of the next ping */
-    time_ms checked_at; /* when the first checks will have ended; 0: no render yet; TIME_NEVER: they
-                           have */
+    time_ms at; /* of the next ping */
+    /* The end of the first checks. 0: not known until the first render. TIME_NEVER: it is past. */
+    time_ms checked_at;
 };
 
 struct target {
