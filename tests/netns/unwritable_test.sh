@@ -113,9 +113,10 @@ errors() {
     done
 }
 
+# It must not fit into the free pages of the database.
 large_change() {
-    node 2 apply --yes -f - >/dev/null 2>&1 < <(for i in $(seq 400); do echo "---
-{kind: port, name: filler$i, nodes: [n2], spec: {switch: web}}"; done)
+    check_has "a large change is refused" "$(for i in $(seq 1000); do echo "---
+{kind: port, name: filler$i, nodes: [n2], spec: {switch: web}}"; done | node 2 apply --yes -f - 2>&1)" "no space left"
 }
 
 # LMDB can still reuse its free pages, so small writes after the restart may all succeed.
