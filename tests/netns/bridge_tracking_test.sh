@@ -4,10 +4,11 @@
 #
 #     plain ─────────┬─ natbr ── n1 ── eth2 ── far
 #     behind ── fwbr ┘             └── lonebr ── lone
+#     server ── fwbr7i0 ── lanbr ── n1
 #     untagged ── vnet, tagged ── trunk.7 ── vrf_sdn
 #
 # test: netnslong 1s 15%
-# test.vm: kernel 90s 100%
+# test.vm: kernel 150s 100%
 # needs: vrf vlan bridge_conntrack br_netfilter
 . "$(dirname "$0")/exit_lib.sh"
 . "$(dirname "$0")/open_flows.sh"
@@ -62,9 +63,49 @@ all_translated "the first tables"
 must 1 router delete red --yes
 all_translated "without tables"
 
-# As on Proxmox VE. A switch keeps kar's tables.
+# As on Proxmox VE.
 on n1 iptables-nft -t raw -I PREROUTING -i fwbr -j CT --zone 1 || exit 1
 br_netfilter 1 1
+
+# A translated connection to a guest is tracked again in a firewall bridge that has no zone.
+ip -n n1 -batch - <<<"link add lanbr up type bridge
+    address add 172.29.0.1/24 dev lanbr
+    address add fd00:29::1/64 dev lanbr nodad
+    address add fd00:28::1/64 dev natbr nodad
+    link add fwbr7i0 up type bridge
+    link add fwln7i0 up master fwbr7i0 type veth peer name fwpr7p0
+    link set fwpr7p0 master lanbr up" || exit 1
+guest_on server fwbr7i0 172.29.0 2
+ip -n server address add fd00:29::2/64 dev eth0 nodad && ip -n plain address add fd00:28::2/64 dev eth0 nodad &&
+    ip -n plain route add default via fd00:28::1 || exit 1
+on n1 sh -c 'echo 1 >/proc/sys/net/ipv6/conf/all/forwarding; exec nft -f -' <<<'table inet lan {
+    chain out { type nat hook postrouting priority 100; iifname natbr oifname lanbr masquerade; }
+    chain guest { type filter hook forward priority 0; iifname fwbr7i0 ct state invalid drop
+        iifname fwbr7i0 ct state != { established, related } th dport != { 80, 81, 1000 } meta l4proto { tcp, udp } drop; }; }' || exit 1
+serve server 80
+serve server 82
+server_answers() { # when
+    local address
+    for address in 172.29.0.2 fd00:29::2; do
+        check_has "$1: $address answers" "$(ask plain $address 80)" "server "
+        check "$1: also a ping" "$(pings plain $address)" yes
+        check_has "$1: and with an error" "$(on plain socat -t 3 - "UDP:${address/fd00*/[$address]}:81" <<<x 2>&1)" refused
+        check_none "$1: its own firewall applies" answering plain $address,82
+    done
+}
+server_answers "without a tenant"
+opens old tcp plain server 172.29.0.2 1000
+sleep 3 # kard reads the host's rules each second
+must 1 router create red --exit host --yes
+server_answers "with a tenant"
+check_none "a saved ruleset loads" eval "on n1 nft list table bridge kar | unshare -n nft -c -f -"
+goes_on "an older connection goes on" old plain server
+opens new tcp plain server fd00:29::2 1000
+goes_on "so does a newer one" new plain server
+must 1 router delete red --yes
+server_answers "after the tenant"
+
+# A switch keeps kar's tables.
 must 1 switch create lan
 ip -n n1 address add fd00:30::1/64 dev natbr nodad && ip -n behind address add fd00:30::3/64 dev eth0 nodad || exit 1
 on n1 nft 'table inet guest { chain c { type filter hook forward priority 0;

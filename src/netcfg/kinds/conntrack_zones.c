@@ -286,6 +286,13 @@ static void repeat_foreign_zones(struct renderer *r)
     map_done(&parents);
 }
 
+static bool firewall_bridges_have_zone(const struct render_host *host, uint8_t family)
+{
+    uint16_t zone;
+    return host->tracking.zones && bridge_has_zone(host->foreign_rules, host->actual, "fwbr100i0",
+                                       family, &zone) != TRUTH_NO;
+}
+
 void render_untracked(struct renderer *r)
 {
     const struct host_tracking *expected = &r->host->tracking;
@@ -293,6 +300,10 @@ void render_untracked(struct renderer *r)
         return;
     if (expected->zones)
         repeat_foreign_zones(r);
+    for (uint8_t family = 4; expected->bridged && family <= 6; family += 2)
+        if (!firewall_bridges_have_zone(r->host, family))
+            add_host_wide(
+                r->out, ZONES_SHARED_FRAMES, datum_number(family == 4 ? ETH_P_IP : ETH_P_IPV6));
     if (!expected->frames) {
         add_host_wide(r->out, ZONES_UNTRACKED_FRAMES, datum_number(ETH_P_IP));
         add_host_wide(r->out, ZONES_UNTRACKED_FRAMES, datum_number(ETH_P_IPV6));

@@ -203,6 +203,7 @@ static const struct nft_chain chains[] = {
         {NOT_TUNNEL("iifgroup") "iifname @limit_mac_ports jump limit_mac", "from a port with a limit", USE_MAC_LIMITS},
         {"udp sport 67 udp dport 68 iifname != @service_ports jump dhcp_server_seen", "from another DHCP server", USE_SERVICE_LINKS},
         PASSED_GATE,
+        {"meta ibrname \"fwbr*\" jump zone_of_translated", "may be of the host's NAT", USE_FIREWALL_BRIDGES},
         {"meta ibrname != @zones_tracked notrack accept", "no router and no firewall", USE_UNTRACKED_FRAMES},
         {"jump zone_of_vlan", "a VLAN has its own addresses", USE_VLAN_ZONES},
         {"ct zone set meta ibrname map @zones_of_bridges", "a tenant has its own addresses", USE_BRIDGE_TRACKING}),
@@ -237,11 +238,13 @@ static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "output", FILTER("output", 1), NFT_RULES(
         {"ether type " NFT_TEXT(GUARD_CLAIM_TYPE) " jump guard_claim", "from the agent to the guard", USE_PRIVATE_ADDRESSES},
         PENDING("output"),
+        {"oifname \"fwpr*\" meta protocol @zones_shared_frames ct status snat ct direction original jump zone_note_translated",
+            "translated, and to a firewall bridge", USE_FIREWALL_BRIDGES | USE_BRIDGE_TRACKING},
         {IS_HEALTH_CHECK "oifname @router_tunnels drop", "the guest would answer its own node", USE_BALANCER},
         {"ct state != established meta obrname @limit_routed jump limit_from_gateway", "from a router", USE_LIMITS},
         {HAS_LABEL(DETOUR) "ct direction original goto balancer_detour_end", "a direct connection to a target", USE_BALANCER},
         {"ether type ip6 ether saddr @reject_gateways goto reject_answer", "from a gateway", USE_REJECT_AT_GATEWAY}),
-        .uses = USE_PRIVATE_ADDRESSES | USE_PENDING | USE_BALANCER | USE_LIMITS | USE_REJECT_AT_GATEWAY},
+        .uses = USE_PRIVATE_ADDRESSES | USE_PENDING | USE_BALANCER | USE_LIMITS | USE_REJECT_AT_GATEWAY | USE_FIREWALL_BRIDGES},
     {TABLE_BRIDGE, "postrouting", FILTER("postrouting", 1), NFT_RULES(
         {"meta l4proto != 6 jump router_postrouting", "may be for the gateway's services", USE_ROUTER},
         FIREWALLS("oifgroup", "fw_to_guest")),

@@ -24,6 +24,7 @@
 #define LABEL_SERVER_UNDECIDED 120
 #define LABEL_DETOUR 121   /* a direct connection to a target has passed the gateway */
 #define LABEL_HAS_ROOM 122 /* set to find out whether the entry can have labels */
+#define LABEL_REZONED 123  /* it has another zone in a firewall bridge (part_zones.c) */
 
 enum { LABEL_FIRST = 112, LABELS = 16 };
 

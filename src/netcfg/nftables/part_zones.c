@@ -9,6 +9,8 @@
  * the exemption has its own transaction, without USE_BRIDGE_TRACKING (in_place_nl.c). */
 #include "netcfg/nftables/part_zones.h"
 
+#include "netcfg/nftables/labels.h"
+
 /* clang-format off */
 #define ZONE "conntrack zone"
 
@@ -26,6 +28,10 @@ static const struct nft_set sets[] = {
     [ZONES_FOREIGN] = {TABLE_INET, "zones_foreign", ZONE, {NFT_NFPROTO, NFT_IFNAME}, {NFT_ZONE}, .uses = USE_FOREIGN_ZONES},
     [ZONES_LOST4] = {TABLE_INET, "zones_lost4", "untracked broadcast", {NFT_IFNAME, NFT_IPV4, NFT_IPV4, NFT_PROTO, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS},
     [ZONES_LOST6] = {TABLE_INET, "zones_lost6", "untracked broadcast", {NFT_IFNAME, NFT_IPV6, NFT_IPV6, NFT_PROTO, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS},
+    [ZONES_SHARED_FRAMES] = {TABLE_BRIDGE, "zones_shared_frames", ZONE, {NFT_PORT}, .type = "typeof meta protocol", .uses = USE_FIREWALL_BRIDGES},
+    [ZONES_TRANSLATED] = {TABLE_BRIDGE, "zones_translated", ZONE, {NFT_MAC, NFT_MAC, NFT_PORT, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS | NFT_LARGE},
+    [ZONES_TRANSLATED_ICMP] = {TABLE_BRIDGE, "zones_translated_icmp", ZONE, {NFT_MAC, NFT_MAC, NFT_MARK}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS | NFT_LARGE,
+        .type = "typeof ether saddr . ether daddr . @th,0,32"},
 };
 
 /* ICMP and TCP may be invalid for other reasons. The rate bounds the size of the set. */
@@ -38,7 +44,32 @@ static const struct nft_set sets[] = {
 #define PASSING_BY(address) \
     {"iifname @isolated fib " address " type local ct zone set " NFT_TEXT(ZONE_BRIDGED) " accept", "bridged past the host"}
 
+/* So would one in a firewall bridge of Proxmox VE on this host, where only NAT's choice of another
+ * port avoids that. Such connections get their own zone there, and the guest's others keep theirs. */
+#define OF_HOST "ether saddr . ether daddr . "
+#define OF_GUEST "ether daddr . ether saddr . "
+#define HAS_PORTS "meta l4proto { 6, 17, 132 } "
+#define NOTE(set, key, time) "update @zones_translated" set " { " OF_HOST key " timeout " time " } "
+#define NOTE_PORTS(time) NOTE("", "th sport . th dport", time) NOTE("_icmp", "@th,0,32", "1m") "return"
+#define REZONE(match, set, comment) \
+    {match " @zones_translated" set " ct zone set " NFT_TEXT(ZONE_BRIDGED) " accept", comment, USE_FIREWALL_BRIDGES | USE_BRIDGE_TRACKING}
+#define TO_NOTE(text, comment) {text, comment, USE_FIREWALL_BRIDGES | USE_BRIDGE_TRACKING}
+
 static const struct nft_chain chains[] = {
+    {TABLE_BRIDGE, "zone_note_translated", NULL, NFT_RULES(
+        TO_NOTE("ct state new " SET_LABEL(REZONED), "an older connection may have got another port"),
+        TO_NOTE(HAS_LABEL(REZONED) HAS_PORTS "ct expiration > 200s " NOTE_PORTS("3h"), "an open connection"),
+        TO_NOTE(HAS_LABEL(REZONED) HAS_PORTS NOTE_PORTS("5m"), "one that ends soon"),
+        TO_NOTE(HAS_LABEL(REZONED) "meta l4proto { 1, 58 } ct state != related " NOTE("_icmp", "@th,32,32", "10s"), "an echo request"))},
+    {TABLE_BRIDGE, "zone_of_translated", NULL, NFT_RULES(
+        {"ip frag-off & 0x3fff != 0 return", "all fragments need the same zone", USE_FIREWALL_BRIDGES},
+        {"exthdr frag exists return", "all fragments need the same zone", USE_FIREWALL_BRIDGES},
+        REZONE(HAS_PORTS OF_HOST "th sport . th dport", "", "to the guest"),
+        REZONE(HAS_PORTS OF_GUEST "th dport . th sport", "", "a reply"),
+        REZONE("meta l4proto { 1, 58 } " OF_HOST "@th,32,32", "_icmp", "an echo request"),
+        REZONE("meta l4proto { 1, 58 } " OF_GUEST "@th,32,32", "_icmp", "an echo reply"),
+        REZONE("meta l4proto 1 " OF_GUEST "@th,224,32", "_icmp", "an error that quotes the ports"),
+        REZONE("meta l4proto 58 " OF_GUEST "@th,384,32", "_icmp", "an error that quotes the ports"))},
     {TABLE_BRIDGE, "zone_of_vlan", NULL, NFT_RULES(
         {"ether type vlan ct zone set vlan id . meta ibrname map @zones_of_tags", "a tagged frame", USE_BRIDGE_TRACKING},
         {"ether type != vlan ct zone set meta ibrpvid . meta ibrname map @zones_of_pvids", "an untagged frame", USE_BRIDGE_TRACKING})},

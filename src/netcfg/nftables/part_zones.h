@@ -18,6 +18,11 @@ enum zones_set {
     /* Dynamic, of lost broadcasts: bridge, source, destination, protocol, port. */
     ZONES_LOST4,
     ZONES_LOST6,
+    ZONES_SHARED_FRAMES, /* EtherTypes that firewall bridges track in the host's zone */
+    /* Dynamic, of the host's NAT towards them: the MAC addresses of host and guest, and their
+       ports. */
+    ZONES_TRANSLATED,
+    ZONES_TRANSLATED_ICMP, /* the same with the 32 bits that an echo reply or an error repeats */
 };
 
 /* For frames that br_netfilter shows to the IP layer, and that must not meet the host's NAT. */

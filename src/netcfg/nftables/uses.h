@@ -49,8 +49,9 @@ enum nft_use {
     USE_UNTRACKED_BROADCASTS = 1ULL << 34,
     USE_FOREIGN_NAT = 1ULL << 35,
     USE_FOREIGN_ZONES = 1ULL << 36,
+    USE_FIREWALL_BRIDGES = 1ULL << 37,
 
-    USE_ALL = (1ULL << 37) - 1,
+    USE_ALL = (1ULL << 38) - 1,
     /* Their rules do not look at their sets. The rules of any other use only cost time when its
      * sets are empty. */
     USES_WITHOUT_LOOKUP = USE_UNTRACKED_FRAMES | USE_UNTRACKED_TUNNELS,
