@@ -80,16 +80,32 @@ ip -n server address add fd00:29::2/64 dev eth0 nodad && ip -n plain address add
     ip -n plain route add default via fd00:28::1 || exit 1
 on n1 sh -c 'echo 1 >/proc/sys/net/ipv6/conf/all/forwarding; exec nft -f -' <<<'table inet lan {
     chain out { type nat hook postrouting priority 100; iifname natbr oifname lanbr masquerade; }
+    chain in { type nat hook prerouting priority -100; iifname eth2 tcp dport 8080 dnat ip to 172.29.0.2:80; }
     chain guest { type filter hook forward priority 0; iifname fwbr7i0 ct state invalid drop
         iifname fwbr7i0 ct state != { established, related } th dport != { 80, 81, 1000 } meta l4proto { tcp, udp } drop; }; }' || exit 1
 serve server 80
 serve server 82
+on plain nft 'table inet refuses { chain c { type filter hook input priority 0; udp sport 81 reject; }; }' || exit 1
+error_for_reply() { # address
+    on server /usr/bin/python3 -BS -c 'import socket
+s = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
+s.settimeout(10)
+s.bind(("::", 81))
+s.connect(s.recvfrom(9)[1])
+s.send(b"x")
+s.recv(9)' 2>&1 &
+    wait_until quietly on server sh -c 'ss -Hlun sport 81 | grep .'
+    on plain socat -u - "UDP:$1:81" <<<x
+    wait $!
+}
 server_answers() { # when
     local address
+    check_has "$1: a forward" "$(ask far 203.0.113.1 8080)" "server "
     for address in 172.29.0.2 fd00:29::2; do
         check_has "$1: $address answers" "$(ask plain $address 80)" "server "
         check "$1: also a ping" "$(pings plain $address)" yes
         check_has "$1: and with an error" "$(on plain socat -t 3 - "UDP:${address/fd00*/[$address]}:81" <<<x 2>&1)" refused
+        check_has "$1: it gets an error too" "$(error_for_reply "${address/fd00*/[$address]}")" refused
         check_none "$1: its own firewall applies" answering plain $address,82
     done
 }

@@ -238,7 +238,7 @@ static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "output", FILTER("output", 1), NFT_RULES(
         {"ether type " NFT_TEXT(GUARD_CLAIM_TYPE) " jump guard_claim", "from the agent to the guard", USE_PRIVATE_ADDRESSES},
         PENDING("output"),
-        {"oifname \"fwpr*\" meta protocol @zones_shared_frames ct status snat ct direction original jump zone_note_translated",
+        {"oifname \"fwpr*\" meta protocol @zones_shared_frames ct status snat,dnat ct direction original ct zone 0 jump zone_note_translated",
             "translated, and to a firewall bridge", USE_FIREWALL_BRIDGES | USE_BRIDGE_TRACKING},
         {IS_HEALTH_CHECK "oifname @router_tunnels drop", "the guest would answer its own node", USE_BALANCER},
         {"ct state != established meta obrname @limit_routed jump limit_from_gateway", "from a router", USE_LIMITS},

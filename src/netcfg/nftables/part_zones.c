@@ -52,7 +52,9 @@ static const struct nft_set sets[] = {
 #define NOTE(set, key, time) "update @zones_translated" set " { " OF_HOST key " timeout " time " } "
 #define NOTE_PORTS(time) NOTE("", "th sport . th dport", time) NOTE("_icmp", "@th,0,32", "1m") "return"
 #define REZONE(match, set, comment) \
-    {match " @zones_translated" set " ct zone set " NFT_TEXT(ZONE_BRIDGED) " accept", comment, USE_FIREWALL_BRIDGES | USE_BRIDGE_TRACKING}
+    {match " @zones_translated" set " ct zone set " NFT_TEXT(ZONE_BRIDGED) " return", comment, USE_FIREWALL_BRIDGES | USE_BRIDGE_TRACKING}
+#define REZONE_ICMP(protocol, key, comment) \
+    REZONE("meta l4proto " protocol " " OF_HOST key, "_icmp", comment), REZONE("meta l4proto " protocol " " OF_GUEST key, "_icmp", comment)
 #define TO_NOTE(text, comment) {text, comment, USE_FIREWALL_BRIDGES | USE_BRIDGE_TRACKING}
 
 static const struct nft_chain chains[] = {
@@ -60,16 +62,17 @@ static const struct nft_chain chains[] = {
         TO_NOTE("ct state new " SET_LABEL(REZONED), "an older connection may have got another port"),
         TO_NOTE(HAS_LABEL(REZONED) HAS_PORTS "ct expiration > 200s " NOTE_PORTS("3h"), "an open connection"),
         TO_NOTE(HAS_LABEL(REZONED) HAS_PORTS NOTE_PORTS("5m"), "one that ends soon"),
-        TO_NOTE(HAS_LABEL(REZONED) "meta l4proto { 1, 58 } ct state != related " NOTE("_icmp", "@th,32,32", "10s"), "an echo request"))},
+        TO_NOTE(HAS_LABEL(REZONED) "ct state related meta l4proto 1 " NOTE("_icmp", "@th,224,32", "10s") "return", "an error"),
+        TO_NOTE(HAS_LABEL(REZONED) "ct state related meta l4proto 58 " NOTE("_icmp", "@th,384,32", "10s") "return", "an error"),
+        TO_NOTE(HAS_LABEL(REZONED) "meta l4proto { 1, 58 } " NOTE("_icmp", "@th,32,32", "10s"), "an echo request"))},
     {TABLE_BRIDGE, "zone_of_translated", NULL, NFT_RULES(
         {"ip frag-off & 0x3fff != 0 return", "all fragments need the same zone", USE_FIREWALL_BRIDGES},
         {"exthdr frag exists return", "all fragments need the same zone", USE_FIREWALL_BRIDGES},
         REZONE(HAS_PORTS OF_HOST "th sport . th dport", "", "to the guest"),
         REZONE(HAS_PORTS OF_GUEST "th dport . th sport", "", "a reply"),
-        REZONE("meta l4proto { 1, 58 } " OF_HOST "@th,32,32", "_icmp", "an echo request"),
-        REZONE("meta l4proto { 1, 58 } " OF_GUEST "@th,32,32", "_icmp", "an echo reply"),
-        REZONE("meta l4proto 1 " OF_GUEST "@th,224,32", "_icmp", "an error that quotes the ports"),
-        REZONE("meta l4proto 58 " OF_GUEST "@th,384,32", "_icmp", "an error that quotes the ports"))},
+        REZONE_ICMP("{ 1, 58 }", "@th,32,32", "an echo"),
+        REZONE_ICMP("1", "@th,224,32", "an error that quotes the ports"),
+        REZONE_ICMP("58", "@th,384,32", "an error that quotes the ports"))},
     {TABLE_BRIDGE, "zone_of_vlan", NULL, NFT_RULES(
         {"ether type vlan ct zone set vlan id . meta ibrname map @zones_of_tags", "a tagged frame", USE_BRIDGE_TRACKING},
         {"ether type != vlan ct zone set meta ibrpvid . meta ibrname map @zones_of_pvids", "an untagged frame", USE_BRIDGE_TRACKING})},
