@@ -20,11 +20,18 @@ bool node_names_have(const struct node_names *l, const char *name)
     return false;
 }
 
+static int name_cmp(const void *x, const void *y)
+{
+    return strverscmp((*(struct value *const *)x)->s, (*(struct value *const *)y)->s);
+}
+
 struct value *node_names_value(const struct node_names *l)
 {
     struct value *list = l->n ? value_list() : NULL;
     for (size_t i = 0; i < l->n; i++)
         value_add(list, value_text(l->v[i]));
+    if (list)
+        qsort(list->v, list->n, sizeof(*list->v), name_cmp);
     return list;
 }
 

@@ -11,7 +11,7 @@ struct node_names {
 };
 void node_names_add(struct node_names *l, const char *name);
 bool node_names_have(const struct node_names *l, const char *name);
-/* As a list; NULL if there are none. */
+/* As a list, sorted by name; NULL if there are none. */
 struct value *node_names_value(const struct node_names *l);
 void node_names_done(struct node_names *l);
 

@@ -106,6 +106,19 @@ static void a_short_fault_is_remembered(void **state)
     expect_error(refuses(0, "issue.show", "{'id':'zzzz'}"), "not-found", "/id", "");
 }
 
+static void the_recording_nodes_are_listed_by_name(void **state)
+{
+    (void)state;
+    stop_regularly(0);
+    bridge_remove(1, "br");
+    run(3 * SECOND);
+    node_start(&c.node[0]);
+    run(10 * SECOND);
+    const struct value *issue = expect_issues(0, NULL, "port/p0/ref-unknown 1+;");
+    issue = does(0, "issue.show", what("{'id':'%s'}", text_at(issue, "id")));
+    expect_json(at(issue, "recorded_by"), "['n1','n2','n3']");
+}
+
 static void flapping_is_one_issue_also_across_restarts(void **state)
 {
     (void)state;
@@ -415,6 +428,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         PORTS(a_short_fault_is_remembered),
+        PORTS(the_recording_nodes_are_listed_by_name),
         PORTS(flapping_is_one_issue_also_across_restarts),
         PORTS(an_open_issue_continues_after_a_crash),
         PORTS(the_same_fault_on_another_node_is_another_issue),
