@@ -21,6 +21,7 @@
 #include "agent/guests/vale.h"
 #include "agent/query/causes.h"
 #include "agent/query/objects.h"
+#include "agent/requests/node_names.h"
 #include "agent/rollback/rollback.h"
 #include "agent/status/node_report.h"
 #include "agent/status/object_state.h"
@@ -294,11 +295,6 @@ static bool any_cloned_or_paused(const struct value *nodes)
     return false;
 }
 
-static int text_cmp(const void *x, const void *y)
-{
-    return strverscmp((*(struct value *const *)x)->s, (*(struct value *const *)y)->s);
-}
-
 static int name_cmp(const void *x, const void *y)
 {
     return strverscmp(value_get_text(*(struct value *const *)x, "name"),
@@ -307,17 +303,14 @@ static int name_cmp(const void *x, const void *y)
 
 struct value *denied_by(const struct agent *a)
 {
-    struct value *list = NULL;
+    struct node_names names = {0};
     for (size_t i = 0; !a->removed && i < a->members->n; i++) {
         const struct cluster_member *m = a->members->v[i];
-        if (!m->denies || agent_now(a) - m->denied > DENIAL_SHOWN_MS)
-            continue;
-        if (!list)
-            list = value_list();
-        value_add(list, value_text(m->name));
+        if (m->denies && agent_now(a) - m->denied <= DENIAL_SHOWN_MS)
+            node_names_add(&names, m->name);
     }
-    if (list)
-        qsort(list->v, list->n, sizeof(*list->v), text_cmp);
+    struct value *list = node_names_value(&names);
+    node_names_done(&names);
     return list;
 }
 
