@@ -89,9 +89,12 @@ ip -n plain link set eth0 arp off && on plain sh -c 'echo 1 >/proc/sys/net/ipv6/
 bridge -n n1 fdb del "$mac" dev v-plain master
 check "a quiet guest keeps its addresses" "$(row v-plain)" "n1 lan $mac 10.9.0.2(learned)"
 
-counter_start leased 'ether type arp'
+# Address conflict detection probes the gateway's own address every few seconds.
+counter_start leased 'arp daddr ip != 10.20.0.1'
 for _ in 1 2 3; do names >/dev/null; done
 check "listing sends no probe" "$(counted leased)" none
+node 1 why leased n1/nat/10.20.0.250 >/dev/null
+until_is "a trace does" some counted leased
 
 # --- filters ---
 check "one address in two networks" "$(names 10.9.0.1)" "far web"
