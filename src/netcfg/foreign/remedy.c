@@ -42,7 +42,7 @@ struct script {
     struct buf docker, libvirt; /* commands as shell words, to repeat when the program starts */
     struct buf trusted;         /* the options that put interfaces into firewalld's zone */
     struct buf guests;          /* the options for the zone of switches whose gateway is the host */
-    struct buf files;           /* in which the operator must save the rules */
+    struct buf files;           /* where the operator must save the rules; each ends in a comma */
     bool creates_zone;
     bool reloads_firewalld, reloads_ufw, is_cut;
 };
@@ -229,8 +229,10 @@ static void open_chain(
         return;
     }
     add_command(s, command);
-    add_once(&s->files, is_iptables(base) ? TEXT(" /etc/iptables/rules.v%u", o->crossing.family)
-                                          : " /etc/nftables.conf");
+    /* A rule for a table that another program creates later would fail all of nftables.conf. */
+    add_once(&s->files, is_iptables(base) ? TEXT(" /etc/iptables/rules.v%u,", o->crossing.family)
+                                          : TEXT(" the configuration that creates table %s %s,",
+                                                family_of(base->table), base->table->name));
 }
 
 /* --- Proxmox VE ------------------------------------------------------------------------------- */
@@ -484,7 +486,8 @@ static void write_script(struct script *s, struct fix *ret)
         buf_add_str(&b, "ufw reload && ");
     b.n -= b.n > 0 ? strlen(" && ") : 0;
     if (s->files.n > 0)
-        buf_printf(&b, " # to outlast a reboot, add the same to%s", buf_cstr(&s->files));
+        buf_printf(&b, " # to outlast a reboot, add the same to%.*s", (int)s->files.n - 1,
+            buf_cstr(&s->files));
     s->is_cut = b.n >= REMEDY_BYTES_MAX;
     if (b.n > 0 && !s->is_cut)
         fix_format(ret, "%s", buf_cstr(&b));
