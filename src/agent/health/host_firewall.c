@@ -17,7 +17,8 @@ enum {
      * One packet suffices if none has passed under the present rules. */
     BLOCKED_PACKETS = 3,
     BLOCKED_MS = 1500,
-    /* Drops are forgotten after this time without another one; sooner if the rules have changed. */
+    /* Drops are forgotten after this time without another one; unexplained ones sooner, if the
+     * rules have changed. */
     FORGET_MS = 120000,
     FORGET_AFTER_CHANGE_MS = 3000,
     /* Between measurements while no rule sees bridged packets; a BPF program may still drop them.
@@ -38,8 +39,9 @@ struct flow { /* the packets of one IP family on one switch */
     uint64_t lead;                    /* packets that only `passed` has counted so far */
     uint64_t dropped;                 /* since a packet last passed */
     time_ms first_drop, last_drop;
-    time_ms partial_at; /* when some packets were dropped and others passed; 0: not lately */
-    bool has_passed;    /* under the present rules */
+    time_ms partial_at;  /* when some packets were dropped and others passed; 0: not lately */
+    bool has_passed;     /* under the present rules */
+    bool is_unexplained; /* no rule certainly causes the drops since a packet last passed */
     bool blocked;
 };
 
@@ -93,8 +95,19 @@ static uint64_t subtract_lead(struct flow *f, uint64_t entered, uint64_t passed)
     return entered;
 }
 
-static void flow_update(const struct host_firewall *w, struct flow *f, time_ms now)
+static bool has_certain_cause(const struct agent *a, const struct flow *f)
 {
+    const struct flow_site site = host_rules_site(a, converge_last_actual(a));
+    struct objections l = {0};
+    flow_check_bridge(&site, f->key.bridge, f->key.family, &l);
+    bool is_certain = objections_drop(&l) == TRUTH_YES;
+    free(l.v);
+    return is_certain;
+}
+
+static void flow_update(const struct agent *a, struct flow *f, time_ms now)
+{
+    const struct host_firewall *w = a->host_firewall;
     uint64_t passed = growth(f->passed, f->passed_now);
     uint64_t entered = subtract_lead(f, growth(f->entered, f->entered_now), passed);
     bool mostly_dropped = passed < entered / 2 && entered - passed >= BLOCKED_PACKETS;
@@ -106,16 +119,25 @@ static void flow_update(const struct host_firewall *w, struct flow *f, time_ms n
     }
     if (!w->measured) /* the counters are from before a crash, of unknown age */
         entered = passed = 0;
+    if (passed == 0 && (f->dropped > 0 ? new_rules : entered > 0)) {
+        bool was_unexplained = f->is_unexplained;
+        f->is_unexplained = !has_certain_cause(a, f);
+        /* The old rules may have dropped all of these. Only the first unexplained drops get that
+         * doubt, so rules that keep changing hide nothing. */
+        if (new_rules && f->is_unexplained && !was_unexplained)
+            entered = f->dropped = 0;
+    }
     if (passed > 0) {
         f->partial_at = f->blocked ? 0 : mostly_dropped ? now : f->partial_at;
         f->has_passed = true;
+        f->is_unexplained = false;
         f->dropped = 0;
     } else if (entered > 0) {
         f->first_drop = f->dropped ? f->first_drop : now;
         f->last_drop = now;
         f->dropped += entered;
     } else if (now - f->last_drop > FORGET_MS ||
-               (w->rules_changed > f->last_drop &&
+               (f->is_unexplained && w->rules_changed >= f->last_drop &&
                    now - w->rules_changed > FORGET_AFTER_CHANGE_MS)) {
         f->dropped = 0;
     }
@@ -144,7 +166,7 @@ static bool flows_update(struct agent *a, const struct bridge_firewall *m, time_
     for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, &p);) {
         f = p;
         bool was = f->blocked, gone = f->entered_now == 0 && f->passed_now == 0;
-        flow_update(w, f, now);
+        flow_update(a, f, now);
         news |= was != f->blocked || (was && (gone || w->rules_changed == now));
         if (gone)
             free(map_remove(&w->flows, &f->key, sizeof(f->key)));

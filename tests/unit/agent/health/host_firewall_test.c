@@ -1,10 +1,44 @@
-/* host_firewall_test.c: the verdict on the counters before and after the host's firewall. They are
- * read one after the other, and a real kernel cannot be made to forward packets in between. */
+/* host_firewall_test.c: the verdict on the counters before and after the host's firewall. A real
+ * kernel cannot be made to put packets and changes of rules between two particular reads. */
+#include <netinet/in.h>
+
+#include <linux/netfilter.h>
+
 #include "agent/state.h"
 #include "agent_cluster.h"
+#include "netcfg/foreign/rules.h"
 #include "netcfg/kernel/bridge_firewall.h"
 
-static uint64_t entered, passed;
+static uint64_t entered, passed, digest;
+static bool policy_drops;
+
+/* Table `filter` has only a policy. Table `vpn` has a drop whose match kar cannot evaluate. */
+static int read_rules(struct kernel *k, uint64_t known, struct foreign_rules **ret, struct err *e)
+{
+    (void)k, (void)e;
+    if (known == digest)
+        return 0;
+    struct foreign_rules *r = *ret = MEM_NEW(struct foreign_rules);
+    struct foreign_chain *policy = foreign_chain_of(
+        foreign_table_add(r, NFPROTO_INET, "filter"), "forward");
+    struct foreign_chain *opaque = foreign_chain_of(
+        foreign_table_add(r, NFPROTO_INET, "vpn"), "forward");
+    struct foreign_rule rule = {0};
+    VEC_PUSH(&rule, ((struct foreign_expr){OP_OPAQUE}));
+    VEC_PUSH(&rule, foreign_act(ACT_DROP));
+    foreign_rule_add(r, opaque, &rule);
+    foreign_hook_add(r, &(struct foreign_hook){policy, NF_INET_FORWARD, .drops = policy_drops});
+    foreign_hook_add(r, &(struct foreign_hook){opaque, NF_INET_FORWARD});
+    r->sees_bridged[0] = true;
+    r->digest = digest;
+    return 0;
+}
+
+static void change_rules(bool drops)
+{
+    policy_drops = drops;
+    digest++;
+}
 
 static int read_counters(struct kernel *k, bool count, struct bridge_firewall *ret, struct err *e)
 {
@@ -22,23 +56,45 @@ static void count(uint64_t before, uint64_t after)
     pass(1000);
 }
 
+static const struct value *shown(void)
+{
+    return does(0, "object.show", "{'kind':'switch','name':'lan'}");
+}
+
 static void expect_state(const char *state)
 {
     pass(5000);
-    expect_text(does(0, "object.show", "{'kind':'switch','name':'lan'}"), "status/n1/state", state);
+    expect_text(shown(), "status/n1/state", state);
+}
+
+static void expect_fix(const char *table)
+{
+    expect_text(shown(), "status/n1/reason/fix",
+        what("nft %s rule inet %s forward 'iifname \"lan\" oifname \"lan\" accept' # to outlast a "
+             "reboot, add the same to the configuration that creates table inet %s",
+            strcmp(table, "vpn") == 0 ? "insert" : "add", table, table));
+}
+
+static int open_switch(void **state)
+{
+    static struct kernel_ops ops;
+    int r = open_cluster(state);
+    struct kernel *kernel = c.node[0].t.agent->kernel;
+    does(0, "change.apply", "{'yes':true,'docs':[{'kind':'switch','name':'lan','nodes':'n1'}]}");
+    ops = *kernel->ops;
+    ops.firewall = read_counters;
+    ops.foreign_rules = read_rules;
+    kernel->ops = &ops;
+    entered = passed = 0;
+    change_rules(false);
+    count(0, 0);
+    count(0, 0);
+    return r;
 }
 
 static void test_packets_between_the_two_reads_are_no_drops(void **state)
 {
-    static struct kernel_ops ops;
-    struct kernel *kernel = c.node[0].t.agent->kernel;
     (void)state;
-    does(0, "change.apply", "{'yes':true,'docs':[{'kind':'switch','name':'lan','nodes':'n1'}]}");
-    ops = *kernel->ops;
-    ops.firewall = read_counters;
-    kernel->ops = &ops;
-    count(0, 0);
-    count(0, 0);
     count(0, 3); /* the first counter has no entry yet */
     count(3, 0);
     expect_state("active");
@@ -50,11 +106,63 @@ static void test_packets_between_the_two_reads_are_no_drops(void **state)
     expect_state("no-connectivity");
 }
 
+static void test_drops_just_before_a_repair_do_not_count_against_the_new_rules(void **state)
+{
+    (void)state;
+    change_rules(true);
+    count(5, 0);
+    expect_state("no-connectivity");
+    expect_fix("filter");
+    change_rules(false);
+    count(5, 0);
+    expect_text(shown(), "status/n1/state", "active");
+    expect_state("active");
+}
+
+static void test_a_repair_before_the_first_measurement_raises_no_fault(void **state)
+{
+    (void)state;
+    change_rules(true);
+    count(0, 0);
+    change_rules(false);
+    count(9, 4);
+    for (int i = 0; i < 5; i++) {
+        count(0, 0);
+        expect_text(shown(), "status/n1/state", "active");
+    }
+}
+
+static void test_a_certain_drop_outlasts_other_changes_of_the_rules(void **state)
+{
+    (void)state;
+    change_rules(true);
+    count(5, 0);
+    count(0, 0);
+    change_rules(true);
+    expect_state("no-connectivity");
+}
+
+static void test_drops_count_while_the_rules_keep_changing(void **state)
+{
+    (void)state;
+    for (int i = 0; i < 8; i++) {
+        change_rules(false);
+        count(5, 0);
+    }
+    expect_text(shown(), "status/n1/state", "no-connectivity");
+    expect_fix("vpn");
+    expect_state("active"); /* the last change may have repaired it */
+}
+
 int main(void)
 {
+#define TEST(name) cmocka_unit_test_setup_teardown(name, open_switch, close_all)
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(
-            test_packets_between_the_two_reads_are_no_drops, open_cluster, close_all),
+        TEST(test_packets_between_the_two_reads_are_no_drops),
+        TEST(test_drops_just_before_a_repair_do_not_count_against_the_new_rules),
+        TEST(test_a_repair_before_the_first_measurement_raises_no_fault),
+        TEST(test_a_certain_drop_outlasts_other_changes_of_the_rules),
+        TEST(test_drops_count_while_the_rules_keep_changing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
