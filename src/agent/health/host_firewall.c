@@ -26,6 +26,8 @@ enum {
     UNFILTERED_POLL_MS = 10000,
 };
 
+#define NO_DOUBT SIZE_MAX
+
 struct flow_key {
     char bridge[IFNAME_BYTES];
     uint8_t family;
@@ -38,10 +40,10 @@ struct flow { /* the packets of one IP family on one switch */
     uint64_t entered_now, passed_now; /* and at this one */
     uint64_t lead;                    /* packets that only `passed` has counted so far */
     uint64_t dropped;                 /* since a packet last passed */
+    size_t suspects; /* count_suspects at the last drop, or NO_DOUBT if a packet has passed since */
     time_ms first_drop, last_drop;
-    time_ms partial_at;  /* when some packets were dropped and others passed; 0: not lately */
-    bool has_passed;     /* under the present rules */
-    bool is_unexplained; /* no rule certainly causes the drops since a packet last passed */
+    time_ms partial_at; /* when some packets were dropped and others passed; 0: not lately */
+    bool has_passed;    /* under the present rules */
     bool blocked;
 };
 
@@ -74,6 +76,7 @@ static struct flow *flow_of(struct agent *a, const struct bridged_count *c)
     if (!f) {
         f = MEM_NEW(struct flow);
         f->key = key;
+        f->suspects = NO_DOUBT;
         map_set(&w->flows, &key, sizeof(key), f);
     }
     f->owner = bridge->owner;
@@ -95,14 +98,18 @@ static uint64_t subtract_lead(struct flow *f, uint64_t entered, uint64_t passed)
     return entered;
 }
 
-static bool has_certain_cause(const struct agent *a, const struct flow *f)
+/* The chains that may cause the counted drops; NO_DOUBT if one of them certainly does. */
+static size_t count_suspects(const struct agent *a, const struct flow *f)
 {
     const struct flow_site site = host_rules_site(a, converge_last_actual(a));
     struct objections l = {0};
     flow_check_bridge(&site, f->key.bridge, f->key.family, &l);
-    bool is_certain = objections_drop(&l) == TRUTH_YES;
+    size_t n = 0;
+    for (const struct objection *o = l.v; o < VEC_END(&l) && n != NO_DOUBT; o++)
+        if (objection_is_in_forward(o))
+            n = o->is_certain ? NO_DOUBT : n + 1;
     free(l.v);
-    return is_certain;
+    return n;
 }
 
 static void flow_update(const struct agent *a, struct flow *f, time_ms now)
@@ -120,24 +127,24 @@ static void flow_update(const struct agent *a, struct flow *f, time_ms now)
     if (!w->measured) /* the counters are from before a crash, of unknown age */
         entered = passed = 0;
     if (passed == 0 && (f->dropped > 0 ? new_rules : entered > 0)) {
-        bool was_unexplained = f->is_unexplained;
-        f->is_unexplained = !has_certain_cause(a, f);
-        /* The old rules may have dropped all of these. Only the first unexplained drops get that
-         * doubt, so rules that keep changing hide nothing. */
-        if (new_rules && f->is_unexplained && !was_unexplained)
+        size_t before = f->suspects;
+        f->suspects = count_suspects(a, f);
+        /* The old rules may have dropped all of these. Other changes leave the suspects as they
+         * are, so rules that keep changing hide nothing. */
+        if (new_rules && f->suspects < before)
             entered = f->dropped = 0;
     }
     if (passed > 0) {
         f->partial_at = f->blocked ? 0 : mostly_dropped ? now : f->partial_at;
         f->has_passed = true;
-        f->is_unexplained = false;
+        f->suspects = NO_DOUBT;
         f->dropped = 0;
     } else if (entered > 0) {
         f->first_drop = f->dropped ? f->first_drop : now;
         f->last_drop = now;
         f->dropped += entered;
     } else if (now - f->last_drop > FORGET_MS ||
-               (f->is_unexplained && w->rules_changed >= f->last_drop &&
+               (f->suspects != NO_DOUBT && w->rules_changed >= f->last_drop &&
                    now - w->rules_changed > FORGET_AFTER_CHANGE_MS)) {
         f->dropped = 0;
     }
@@ -242,15 +249,15 @@ static struct fix *accept_rules(const struct agent *a, const struct flow *f, str
     const struct object *o = intent_get(site.in, &f->owner);
     struct objections l = {0}, others = {0};
     flow_check_bridge(&site, f->key.bridge, f->key.family, &l);
-    bool was_certain = l.n > 0 && objections_worst(&l)->is_certain;
+    size_t suspects = count_suspects(a, f);
     flow_check_bridge(&site, f->key.bridge, f->key.family == 4 ? 6 : 4, &others);
     if (switch_has_subnet(o) || switch_has_service_link(o))
         router_services_check(&site, o, &others, &(struct err_text){{0}});
-    for (size_t i = 0; i < l.n && !was_certain; i++)
-        l.v[i].is_certain = true; /* the counters have shown that one of them drops */
-    for (size_t i = 0; l.n > 0 && i < others.n; i++)
+    for (size_t i = 0; i < l.n && suspects != NO_DOUBT; i++) /* one of the suspects drops */
+        l.v[i].is_certain |= objection_is_in_forward(&l.v[i]);
+    for (size_t i = 0; i < others.n; i++)
         VEC_PUSH(&l, others.v[i]);
-    if (!objections_remedy(&l, ret))
+    if (suspects == 0 || !objections_remedy(&l, ret))
         fix_format(ret, "sysctl net.bridge.bridge-nf-call-%s=0, if no other program needs it",
             f->key.family == 6 ? "ip6tables" : "iptables");
     free(l.v);

@@ -267,6 +267,11 @@ enum truth bridge_has_zone(const struct foreign_rules *r, const struct netstate 
     return w.view.has_zone;
 }
 
+bool objection_is_in_forward(const struct objection *o)
+{
+    return o->hook->number == NF_INET_FORWARD && o->chain->table->family != NFPROTO_BRIDGE;
+}
+
 const struct objection *objections_worst(const struct objections *l)
 {
     for (size_t i = 0; i < l->n; i++)

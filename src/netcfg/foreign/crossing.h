@@ -71,6 +71,8 @@ void crossing_check(
  * do. */
 enum truth bridge_has_zone(const struct foreign_rules *r, const struct netstate *host,
     const char *bridge, uint8_t family, uint16_t *ret_zone);
+/* Whether its chain is at the forward hook of the IP layer. */
+bool objection_is_in_forward(const struct objection *o);
 /* The first certain one, or else the first; NULL: the packets pass. */
 const struct objection *objections_worst(const struct objections *l);
 enum truth objections_drop(const struct objections *l);

@@ -6,37 +6,45 @@
 
 #include "agent/state.h"
 #include "agent_cluster.h"
-#include "netcfg/foreign/rules.h"
+#include "netcfg/foreign/crossing.h"
 #include "netcfg/kernel/bridge_firewall.h"
 
 static uint64_t entered, passed, digest;
-static bool policy_drops;
+static enum truth filter_drops;
 
-/* Table `filter` has only a policy. Table `vpn` has a drop whose match kar cannot evaluate. */
+/* A chain whose one rule has a match that kar cannot evaluate. */
+static void add_chain(struct foreign_rules *r, const char *table, struct foreign_hook hook,
+    enum foreign_action action)
+{
+    struct foreign_chain *chain = foreign_chain_of(
+        foreign_table_add(r, NFPROTO_INET, table), "base");
+    struct foreign_rule rule = {0};
+    VEC_PUSH(&rule, ((struct foreign_expr){OP_OPAQUE}));
+    VEC_PUSH(&rule, foreign_act(action));
+    foreign_rule_add(r, chain, &rule);
+    hook.chain = chain;
+    foreign_hook_add(r, &hook);
+}
+
+/* Table `vpn` is like wg-quick's rule against spoofing, and drops nothing that is counted. */
 static int read_rules(struct kernel *k, uint64_t known, struct foreign_rules **ret, struct err *e)
 {
     (void)k, (void)e;
     if (known == digest)
         return 0;
     struct foreign_rules *r = *ret = MEM_NEW(struct foreign_rules);
-    struct foreign_chain *policy = foreign_chain_of(
-        foreign_table_add(r, NFPROTO_INET, "filter"), "forward");
-    struct foreign_chain *opaque = foreign_chain_of(
-        foreign_table_add(r, NFPROTO_INET, "vpn"), "forward");
-    struct foreign_rule rule = {0};
-    VEC_PUSH(&rule, ((struct foreign_expr){OP_OPAQUE}));
-    VEC_PUSH(&rule, foreign_act(ACT_DROP));
-    foreign_rule_add(r, opaque, &rule);
-    foreign_hook_add(r, &(struct foreign_hook){policy, NF_INET_FORWARD, .drops = policy_drops});
-    foreign_hook_add(r, &(struct foreign_hook){opaque, NF_INET_FORWARD});
+    add_chain(r, "vpn", (struct foreign_hook){.number = NF_INET_PRE_ROUTING}, ACT_DROP);
+    add_chain(r, "filter",
+        (struct foreign_hook){.number = NF_INET_FORWARD, .drops = filter_drops != TRUTH_NO},
+        filter_drops == TRUTH_YES ? ACT_DROP : ACT_ACCEPT);
     r->sees_bridged[0] = true;
     r->digest = digest;
     return 0;
 }
 
-static void change_rules(bool drops)
+static void change_rules(enum truth drops)
 {
-    policy_drops = drops;
+    filter_drops = drops;
     digest++;
 }
 
@@ -67,12 +75,11 @@ static void expect_state(const char *state)
     expect_text(shown(), "status/n1/state", state);
 }
 
-static void expect_fix(const char *table)
+static void expect_fix(void)
 {
     expect_text(shown(), "status/n1/reason/fix",
-        what("nft %s rule inet %s forward 'iifname \"lan\" oifname \"lan\" accept' # to outlast a "
-             "reboot, add the same to the configuration that creates table inet %s",
-            strcmp(table, "vpn") == 0 ? "insert" : "add", table, table));
+        "nft add rule inet filter base 'iifname \"lan\" oifname \"lan\" accept' # to outlast a "
+        "reboot, add the same to the configuration that creates table inet filter");
 }
 
 static int open_switch(void **state)
@@ -86,7 +93,7 @@ static int open_switch(void **state)
     ops.foreign_rules = read_rules;
     kernel->ops = &ops;
     entered = passed = 0;
-    change_rules(false);
+    change_rules(TRUTH_NO);
     count(0, 0);
     count(0, 0);
     return r;
@@ -109,22 +116,25 @@ static void test_packets_between_the_two_reads_are_no_drops(void **state)
 static void test_drops_just_before_a_repair_do_not_count_against_the_new_rules(void **state)
 {
     (void)state;
-    change_rules(true);
-    count(5, 0);
-    expect_state("no-connectivity");
-    expect_fix("filter");
-    change_rules(false);
-    count(5, 0);
-    expect_text(shown(), "status/n1/state", "active");
-    expect_state("active");
+    for (enum truth drops = TRUTH_MAYBE; drops <= TRUTH_YES; drops++) {
+        change_rules(drops);
+        count(0, 0);
+        count(5, 0);
+        expect_state("no-connectivity");
+        expect_fix();
+        change_rules(TRUTH_NO);
+        count(5, 0);
+        expect_text(shown(), "status/n1/state", "active");
+        expect_state("active");
+    }
 }
 
 static void test_a_repair_before_the_first_measurement_raises_no_fault(void **state)
 {
     (void)state;
-    change_rules(true);
+    change_rules(TRUTH_YES);
     count(0, 0);
-    change_rules(false);
+    change_rules(TRUTH_NO);
     count(9, 4);
     for (int i = 0; i < 5; i++) {
         count(0, 0);
@@ -135,10 +145,10 @@ static void test_a_repair_before_the_first_measurement_raises_no_fault(void **st
 static void test_a_certain_drop_outlasts_other_changes_of_the_rules(void **state)
 {
     (void)state;
-    change_rules(true);
+    change_rules(TRUTH_YES);
     count(5, 0);
     count(0, 0);
-    change_rules(true);
+    change_rules(TRUTH_YES);
     expect_state("no-connectivity");
 }
 
@@ -146,11 +156,11 @@ static void test_drops_count_while_the_rules_keep_changing(void **state)
 {
     (void)state;
     for (int i = 0; i < 8; i++) {
-        change_rules(false);
+        change_rules(TRUTH_MAYBE);
         count(5, 0);
     }
     expect_text(shown(), "status/n1/state", "no-connectivity");
-    expect_fix("vpn");
+    expect_fix();
     expect_state("active"); /* the last change may have repaired it */
 }
 
