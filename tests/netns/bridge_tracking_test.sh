@@ -4,7 +4,8 @@
 #
 #     plain ─────────┬─ natbr ── n1 ── eth2 ── far
 #     behind ── fwbr ┘             └── lonebr ── lone
-#     server ── fwbr7i0 ── lanbr ── n1
+#     server ── fwbr7i0 ─┬─ lanbr ── n1
+#     neighbour ─────────┘
 #     untagged ── vnet, tagged ── trunk.7 ── vrf_sdn
 #
 # test: netnslong 1s 15%
@@ -76,13 +77,17 @@ ip -n n1 -batch - <<<"link add lanbr up type bridge
     link add fwln7i0 up master fwbr7i0 type veth peer name fwpr7p0
     link set fwpr7p0 master lanbr up" || exit 1
 guest_on server fwbr7i0 172.29.0 2
+guest_on neighbour lanbr 172.29.0 3
 ip -n server address add fd00:29::2/64 dev eth0 nodad && ip -n plain address add fd00:28::2/64 dev eth0 nodad &&
     ip -n plain route add default via fd00:28::1 || exit 1
 on n1 sh -c 'echo 1 >/proc/sys/net/ipv6/conf/all/forwarding; exec nft -f -' <<<'table inet lan {
     chain out { type nat hook postrouting priority 100; iifname natbr oifname lanbr masquerade; }
-    chain in { type nat hook prerouting priority -100; iifname eth2 tcp dport 8080 dnat ip to 172.29.0.2:80; }
+    chain in { type nat hook prerouting priority -100; iifname { eth2, lanbr } tcp dport 8080 dnat ip to 172.29.0.2:80
+        iifname { eth2, lanbr } ip daddr 203.0.113.1 tcp dport { 21, 80 } dnat ip to 172.29.0.2; }
+    ct helper ftp { type "ftp" protocol tcp; }
+    chain helper { type filter hook prerouting priority 0; iifname eth2 tcp dport 21 ct helper set ftp; }
     chain guest { type filter hook forward priority 0; iifname fwbr7i0 ct state invalid drop
-        iifname fwbr7i0 ct state != { established, related } th dport != { 80, 81, 1000 } meta l4proto { tcp, udp } drop; }; }' || exit 1
+        iifname fwbr7i0 ct state != { established, related } th dport != { 21, 80, 81, 1000, 1024 } meta l4proto { tcp, udp } drop; }; }' || exit 1
 serve server 80
 serve server 82
 on plain nft 'table inet refuses { chain c { type filter hook input priority 0; udp sport 81 reject; }; }' || exit 1
@@ -98,9 +103,23 @@ s.recv(9)' 2>&1 &
     on plain socat -u - "UDP:$1:81" <<<x
     wait $!
 }
+[ -z "${KAR_MAY_UNLOAD:-}" ] || modprobe nf_nat_ftp || exit 1
+serve server 1024
+nsenter --net=/run/netns/server socat TCP4-LISTEN:21,fork,reuseaddr EXEC:"$LAB_DIR/ftp" &
+ftp_server=$!
+printf '%s\n' '#!/bin/sh' 'printf "220 ready\r\n"; read -r _' 'printf "227 Passive (172,29,0,2,4,0)\r\n"; read -r _' >"$LAB_DIR/ftp"
+chmod +x "$LAB_DIR/ftp"
+passive_transfer() {
+    on far /usr/bin/python3 -BS -c 'import ftplib, socket
+with socket.create_connection((ftp := ftplib.FTP("203.0.113.1", timeout=10)).makepasv(), 10) as data:
+    print(data.recv(99).decode())' 2>&1
+}
 server_answers() { # when
     local address
     check_has "$1: a forward" "$(ask far 203.0.113.1 8080)" "server "
+    check_has "$1: also from its own bridge" "$(ask neighbour 203.0.113.1 8080)" "server "
+    check_has "$1: and to the same port" "$(ask neighbour 203.0.113.1 80)" "server "
+    [ -z "${KAR_MAY_UNLOAD:-}" ] || check_has "$1: a connection that a helper expects" "$(passive_transfer)" "server "
     for address in 172.29.0.2 fd00:29::2; do
         check_has "$1: $address answers" "$(ask plain $address 80)" "server "
         check "$1: also a ping" "$(pings plain $address)" yes
@@ -172,7 +191,7 @@ must 1 router delete red --yes
 all_translated "without a tenant"
 goes_on "and the guest's connection" four behind far
 
-kill "${senders[@]}"
+kill "${senders[@]}" $ftp_server
 check_none "no fault in a log" nodes_log_faults
 
 if [ -n "${KAR_MAY_UNLOAD:-}" ]; then

@@ -92,6 +92,7 @@ if section "marks beside a firewall" bridge_conntrack; then
     goes_on "and an inbound one" old-in n1 c
     has_ended "unless no rule allows it" old-forbidden n1 c
     has_its_ways "with both firewalls"
+    check "a forward from a guest with both" "$(ask a 203.0.113.1 8080), $(ask c 203.0.113.1 8080)" "b 10.20.0.11, b 10.20.0.13"
     check_has "the mark is the host's" "$(ask c 10.20.0.12 80 && entries -p tcp -s 10.20.0.13 --dport 80)" " mark=102 "
 
     on n1 nft -f - <<<'table bridge host {

@@ -238,17 +238,17 @@ static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "output", FILTER("output", 1), NFT_RULES(
         {"ether type " NFT_TEXT(GUARD_CLAIM_TYPE) " jump guard_claim", "from the agent to the guard", USE_PRIVATE_ADDRESSES},
         PENDING("output"),
-        {"oifname \"fwpr*\" meta protocol @zones_shared_frames ct status snat,dnat ct direction original ct zone 0 jump zone_note_translated",
-            "translated, and to a firewall bridge", USE_FIREWALL_BRIDGES | USE_BRIDGE_TRACKING},
         {IS_HEALTH_CHECK "oifname @router_tunnels drop", "the guest would answer its own node", USE_BALANCER},
         {"ct state != established meta obrname @limit_routed jump limit_from_gateway", "from a router", USE_LIMITS},
         {HAS_LABEL(DETOUR) "ct direction original goto balancer_detour_end", "a direct connection to a target", USE_BALANCER},
         {"ether type ip6 ether saddr @reject_gateways goto reject_answer", "from a gateway", USE_REJECT_AT_GATEWAY}),
-        .uses = USE_PRIVATE_ADDRESSES | USE_PENDING | USE_BALANCER | USE_LIMITS | USE_REJECT_AT_GATEWAY | USE_FIREWALL_BRIDGES},
+        .uses = USE_PRIVATE_ADDRESSES | USE_PENDING | USE_BALANCER | USE_LIMITS | USE_REJECT_AT_GATEWAY},
     {TABLE_BRIDGE, "postrouting", FILTER("postrouting", 1), NFT_RULES(
         {"meta l4proto != 6 jump router_postrouting", "may be for the gateway's services", USE_ROUTER},
+        {"oifname \"fwpr*\" meta protocol @zones_shared_frames ct status snat,dnat ct direction original ct zone 0 jump zone_note_translated",
+            "translated, and to a firewall bridge", USE_FIREWALL_BRIDGES | USE_BRIDGE_TRACKING},
         FIREWALLS("oifgroup", "fw_to_guest")),
-        .uses = USE_ROUTER | USE_FIREWALL},
+        .uses = USE_ROUTER | USE_FIREWALL | USE_FIREWALL_BRIDGES},
 };
 /* clang-format on */
 

@@ -60,6 +60,7 @@ static const struct nft_set sets[] = {
 static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "zone_note_translated", NULL, NFT_RULES(
         TO_NOTE("ct state new " SET_LABEL(REZONED), "an older connection may have got another port"),
+        TO_NOTE("ct state related meta l4proto != { 1, 58 } " SET_LABEL(REZONED), "a new one that a helper expects"),
         TO_NOTE(HAS_LABEL(REZONED) HAS_PORTS "ct expiration > 200s " NOTE_PORTS("3h"), "an open connection"),
         TO_NOTE(HAS_LABEL(REZONED) HAS_PORTS NOTE_PORTS("5m"), "one that ends soon"),
         TO_NOTE(HAS_LABEL(REZONED) "ct state related meta l4proto 1 " NOTE("_icmp", "@th,224,32", "10s") "return", "an error"),
