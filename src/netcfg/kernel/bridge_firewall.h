@@ -9,7 +9,7 @@
 
 #include "base/addr.h"
 
-struct bridged_count { /* of unicast and DHCP packets */
+struct bridged_count { /* of unicast, DHCP and neighbour solicitations */
     char bridge[IFNAME_BYTES];
     uint8_t family;
     uint64_t packets;

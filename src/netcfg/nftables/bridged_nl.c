@@ -13,15 +13,17 @@
 #include "base/mem.h"
 
 /* clang-format off */
-/* Other broadcasts and multicasts are left out: firewalls drop them routinely. The kernel limits
- * these sets to 65,535 elements. With an explicit `size` it would also allocate that many buckets
- * at once, and every listing would walk them for half a millisecond. */
+/* Without DHCP and address resolution, guests send no unicast. Other broadcasts and multicasts are
+ * left out: firewalls drop them routinely. The kernel limits these sets to 65,535 elements. With an
+ * explicit `size` it would also allocate that many buckets at once, and every listing would walk
+ * them for half a millisecond. */
 #define COUNTER(name, priority) \
     "set " name " { type nf_proto . ifname . ifname; flags dynamic, timeout; timeout 1h; }\n" \
     "chain " name " {\n" \
     "type filter hook forward priority " priority "\n" \
     "meta iifkind != \"bridge\" accept\n" \
     "meta pkttype { broadcast, multicast } udp dport 67 " UPDATE(name) \
+    "meta pkttype multicast icmpv6 type nd-neighbor-solicit ip6 saddr != :: " UPDATE(name) \
     "meta pkttype != { broadcast, multicast } " UPDATE(name) \
     "}\n"
 #define UPDATE(name) "meta oifkind \"bridge\" update @" name " { meta nfproto . iifname . oifname counter }\n"

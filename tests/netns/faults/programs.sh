@@ -7,10 +7,12 @@ doctor_says() { # node, check
 }
 counters_of() { on "$1" nft list tables | found kar_bridged; }
 lacks_counters() { [ -n "$(counters_of "$1")" ] || echo "no counters"; }
+# Unlike `unhealthy`, it ignores that the nodes are just choosing their voters.
+faults_shown() { for i in 1 2 3; do node $i status -o json | gojq -c '.causes[]?, .node_faults[]?'; done; }
 # Longer than any of kar's grace periods.
 stays_healthy() { # what, namespace, address
     on "$2" ping -q -c 25 -i 0.2 "$3" >/dev/null
-    check_none "$1" unhealthy
+    check_none "$1" faults_shown
 }
 
 firewall_rows() {
@@ -40,6 +42,14 @@ firewall_rows() {
         cause="the firewall of n2 drops the IPv6 packets bridged by lan" \
         metric='^kar_object_not_active.*"lan"' alert=KarObjectDown \
         offer="nft insert rule inet host pass 'iifname \"lan\" oifname \"lan\" accept'"
+
+    # Guests that do not know each other yet send only multicast.
+    fault firewall_discovery packets="l1 fd00:2::2" why=l2 \
+        inject='on n2 ip6tables-legacy -P FORWARD DROP && ip -n l1 neighbour flush all && ip -n l2 neighbour flush all' \
+        cause="the firewall of n2 drops the IPv6 packets bridged by lan" \
+        metric='^kar_object_not_active.*"lan"' alert=KarObjectDown \
+        offer="ip6tables-legacy -A FORWARD -i lan -o lan -j ACCEPT" \
+        teardown="on n2 ip6tables-legacy -P FORWARD ACCEPT"
 
     on n2 sysctl -qw net.bridge.bridge-nf-call-iptables=0 net.bridge.bridge-nf-call-ip6tables=0
     until_none "without br_netfilter the counters are removed" counters_of n2
