@@ -17,8 +17,8 @@ enum {
      * One packet suffices if none has passed under the present rules. */
     BLOCKED_PACKETS = 3,
     BLOCKED_MS = 1500,
-    /* Drops are forgotten after this time without another one; unexplained ones sooner, if the
-     * rules have changed. */
+    /* Drops are forgotten after this time without another one; sooner if no rule explains them
+     * and the rules have changed. */
     FORGET_MS = 120000,
     FORGET_AFTER_CHANGE_MS = 3000,
     /* Between measurements while no rule sees bridged packets; a BPF program may still drop them.
@@ -40,7 +40,7 @@ struct flow { /* the packets of one IP family on one switch */
     uint64_t entered_now, passed_now; /* and at this one */
     uint64_t lead;                    /* packets that only `passed` has counted so far */
     uint64_t dropped;                 /* since a packet last passed */
-    size_t suspects; /* count_suspects at the last drop, or NO_DOUBT if a packet has passed since */
+    size_t suspects, blamed;          /* count_suspects now, and at the last drop */
     time_ms first_drop, last_drop;
     time_ms partial_at; /* when some packets were dropped and others passed; 0: not lately */
     bool has_passed;    /* under the present rules */
@@ -53,6 +53,7 @@ struct host_firewall {
     size_t hooks;                /* the base chains of other programs then */
     uint64_t digest;             /* of their rules; iptables-legacy has no generation */
     time_ms due, measured_at, rules_changed;
+    time_ms rules_read; /* when the digest last changed, which large rulesets delay */
     bool measured, has_switches;
 };
 
@@ -76,7 +77,6 @@ static struct flow *flow_of(struct agent *a, const struct bridged_count *c)
     if (!f) {
         f = MEM_NEW(struct flow);
         f->key = key;
-        f->suspects = NO_DOUBT;
         map_set(&w->flows, &key, sizeof(key), f);
     }
     f->owner = bridge->owner;
@@ -99,10 +99,12 @@ static uint64_t subtract_lead(struct flow *f, uint64_t entered, uint64_t passed)
 }
 
 /* The chains that may cause the counted drops; NO_DOUBT if one of them certainly does. */
-static size_t count_suspects(const struct agent *a, const struct flow *f)
+static size_t count_suspects(
+    const struct agent *a, const struct foreign_rules *rules, const struct flow *f)
 {
-    const struct flow_site site = host_rules_site(a, converge_last_actual(a));
+    struct flow_site site = host_rules_site(a, converge_last_actual(a));
     struct objections l = {0};
+    site.rules = rules;
     flow_check_bridge(&site, f->key.bridge, f->key.family, &l);
     size_t n = 0;
     for (const struct objection *o = l.v; o < VEC_END(&l) && n != NO_DOUBT; o++)
@@ -126,32 +128,30 @@ static void flow_update(const struct agent *a, struct flow *f, time_ms now)
     }
     if (!w->measured) /* the counters are from before a crash, of unknown age */
         entered = passed = 0;
-    if (passed == 0 && (f->dropped > 0 ? new_rules : entered > 0)) {
-        size_t before = f->suspects;
-        f->suspects = count_suspects(a, f);
-        /* The old rules may have dropped all of these. Other changes leave the suspects as they
-         * are, so rules that keep changing hide nothing. */
-        if (new_rules && f->suspects < before)
-            entered = f->dropped = 0;
-    }
+    if (passed == 0 && (f->dropped > 0 ? new_rules : entered > 0))
+        f->suspects = count_suspects(a, host_rules_site(a, NULL).rules, f);
     if (passed > 0) {
         f->partial_at = f->blocked ? 0 : mostly_dropped ? now : f->partial_at;
         f->has_passed = true;
-        f->suspects = NO_DOUBT;
         f->dropped = 0;
     } else if (entered > 0) {
         f->first_drop = f->dropped ? f->first_drop : now;
         f->last_drop = now;
         f->dropped += entered;
+        /* In the interval of a repair, the old rules may have dropped all of these. */
+        size_t before = w->rules_read == now ? count_suspects(a, host_rules_previous(a), f) : 0;
+        f->blamed = before > f->suspects ? before : f->suspects;
     } else if (now - f->last_drop > FORGET_MS ||
-               (f->suspects != NO_DOUBT && w->rules_changed >= f->last_drop &&
+               (f->suspects == 0 && f->blamed == 0 && w->rules_changed >= f->last_drop &&
                    now - w->rules_changed > FORGET_AFTER_CHANGE_MS)) {
         f->dropped = 0;
     }
     if (now - f->partial_at > FORGET_MS || new_rules)
         f->partial_at = 0;
     bool enough = f->dropped >= BLOCKED_PACKETS || (f->dropped > 0 && !f->has_passed);
-    f->blocked = f->dropped > 0 && (f->blocked || (enough && now - f->first_drop >= BLOCKED_MS));
+    bool is_repaired = f->suspects < f->blamed; /* a reload may bring the rule back */
+    f->blocked = f->dropped > 0 && !is_repaired &&
+                 (f->blocked || (enough && now - f->first_drop >= BLOCKED_MS));
     f->entered = f->entered_now;
     f->passed = f->passed_now;
     f->entered_now = f->passed_now = 0;
@@ -225,6 +225,8 @@ static bool host_firewall_work(struct agent *a)
         return false;
     time_ms now = agent_now(a);
     const struct foreign_rules *rules = host_rules_site(a, NULL).rules;
+    if (rules->digest != w->digest)
+        w->rules_read = now;
     if (m.generation != w->last.generation || rules->digest != w->digest)
         w->rules_changed = now;
     w->last = m;
@@ -242,6 +244,22 @@ static bool host_firewall_work(struct agent *a)
 
 /* --- reporting -------------------------------------------------------------------------------- */
 
+/* Whether its chain drops whatever it does not accept, unlike a blocklist. */
+static bool drops_by_default(const struct objection *o)
+{
+    return objection_is_in_forward(o) && (o->rule == 0 || !o->reaches_end);
+}
+
+/* The counters have shown that one of the suspects drops. A blocklist is the last to be opened. */
+static void blame_suspects(struct objections *l)
+{
+    bool has_default = false;
+    for (const struct objection *o = l->v; o < VEC_END(l); o++)
+        has_default |= drops_by_default(o);
+    for (struct objection *o = l->v; o < VEC_END(l); o++)
+        o->is_certain |= has_default ? drops_by_default(o) : objection_is_in_forward(o);
+}
+
 /* This fault hides the switch's others, so its fix also has their rules. */
 static struct fix *accept_rules(const struct agent *a, const struct flow *f, struct fix *ret)
 {
@@ -249,16 +267,16 @@ static struct fix *accept_rules(const struct agent *a, const struct flow *f, str
     const struct object *o = intent_get(site.in, &f->owner);
     struct objections l = {0}, others = {0};
     flow_check_bridge(&site, f->key.bridge, f->key.family, &l);
-    size_t suspects = count_suspects(a, f);
+    size_t suspects = count_suspects(a, site.rules, f);
     flow_check_bridge(&site, f->key.bridge, f->key.family == 4 ? 6 : 4, &others);
     if (switch_has_subnet(o) || switch_has_service_link(o))
         router_services_check(&site, o, &others, &(struct err_text){{0}});
-    for (size_t i = 0; i < l.n && suspects != NO_DOUBT; i++) /* one of the suspects drops */
-        l.v[i].is_certain |= objection_is_in_forward(&l.v[i]);
+    if (suspects != NO_DOUBT)
+        blame_suspects(&l);
     for (size_t i = 0; i < others.n; i++)
         VEC_PUSH(&l, others.v[i]);
     if (suspects == 0 || !objections_remedy(&l, ret))
-        fix_format(ret, "sysctl net.bridge.bridge-nf-call-%s=0, if no other program needs it",
+        fix_format(ret, "sysctl net.bridge.bridge-nf-call-%s=0 # only if no other program needs it",
             f->key.family == 6 ? "ip6tables" : "iptables");
     free(l.v);
     free(others.v);
@@ -281,7 +299,7 @@ static void host_firewall_judge(struct agent *a)
                 what("the firewall of %s drops the IPv%u packets bridged by %s", a->node, family,
                     f->key.bridge),
                 why("br_netfilter sends bridged packets through the host's forward chains, which "
-                    "drop all of them; Docker sets this up when it starts"),
+                    "drop these; a common cause is the start of Docker"),
                 accept_rules(a, f, &rules));
             health_note(a, &f->owner, OBJ_NO_CONNECTIVITY, &e);
         }
@@ -313,8 +331,8 @@ static void host_firewall_checks(const struct agent *a, struct checks *ret)
     else if (applies && !w->last.counting)
         checks_add(ret, name, CHECK_WARN, what("bridged packets pass through the host's firewall"),
             why("without nftables, kar cannot detect whether the firewall drops bridged packets"),
-            fix("install nftables, or: sysctl net.bridge.bridge-nf-call-iptables=0, if no other "
-                "program needs it"));
+            fix("install nftables, or: sysctl net.bridge.bridge-nf-call-iptables=0 # only if no "
+                "other program needs it"));
     else if (!blocked) /* otherwise the switch is listed with its state */
         checks_add(ret, name, CHECK_OK,
             applies ? what("the host's firewall has not dropped bridged packets recently")

@@ -38,7 +38,7 @@ struct finding {
 };
 
 struct host_rules {
-    struct foreign_rules *rules;
+    struct foreign_rules *rules, *previous;
     struct {
         struct finding *v;
         size_t n, cap;
@@ -68,13 +68,19 @@ int host_rules_refresh(struct agent *a, struct err *e)
                 ? a->kernel->ops->foreign_rules(a->kernel, h->rules->digest, &rules, e)
                 : 0;
     if (rules) {
-        foreign_rules_free(h->rules);
+        foreign_rules_free(h->previous);
+        h->previous = h->rules;
         h->rules = rules;
         h->is_stale = true;
         if (h->rendered.zones)
             converge_invalidate(a, FULL_HOST);
     }
     return r;
+}
+
+const struct foreign_rules *host_rules_previous(const struct agent *a)
+{
+    return a->host_rules->previous;
 }
 
 static bool sees_bridged(const struct foreign_rules *r)
@@ -504,6 +510,7 @@ static void host_rules_init(struct agent *a)
 static void host_rules_done(struct agent *a)
 {
     foreign_rules_free(a->host_rules->rules);
+    foreign_rules_free(a->host_rules->previous);
     free(a->host_rules->routers.v);
 }
 

@@ -10,6 +10,8 @@
 time_ms host_rules_next_poll(const struct agent *a);
 /* Reads the rules if they have changed. Errors: ERR_KERNEL, ERR_BUSY. */
 int host_rules_refresh(struct agent *a, struct err *e);
+/* The rules before their last change; NULL until they are first read. */
+const struct foreign_rules *host_rules_previous(const struct agent *a);
 /* Whether the last read has shown that no other program's rules see bridged packets. */
 bool host_rules_ignore_bridged(const struct agent *a);
 /* With the rules of the last read, and valid until the next. */

@@ -231,7 +231,7 @@ static void open_chain(
     add_command(s, command);
     /* A rule for a table that another program creates later would fail all of nftables.conf. */
     add_once(&s->files, is_iptables(base) ? TEXT(" /etc/iptables/rules.v%u,", o->crossing.family)
-                                          : TEXT(" the configuration that creates table %s %s,",
+                                          : TEXT(" the definition of table %s %s,",
                                                 family_of(base->table), base->table->name));
 }
 
@@ -486,7 +486,7 @@ static void write_script(struct script *s, struct fix *ret)
         buf_add_str(&b, "ufw reload && ");
     b.n -= b.n > 0 ? strlen(" && ") : 0;
     if (s->files.n > 0)
-        buf_printf(&b, " # to outlast a reboot, add the same to%.*s", (int)s->files.n - 1,
+        buf_printf(&b, " # to outlast a reboot, also write each rule into%.*s", (int)s->files.n - 1,
             buf_cstr(&s->files));
     s->is_cut = b.n >= REMEDY_BYTES_MAX;
     if (b.n > 0 && !s->is_cut)

@@ -11,6 +11,7 @@
 
 static uint64_t entered, passed, digest;
 static enum truth filter_drops;
+static bool has_blocklist;
 
 /* A chain whose one rule has a match that kar cannot evaluate. */
 static void add_chain(struct foreign_rules *r, const char *table, struct foreign_hook hook,
@@ -34,6 +35,8 @@ static int read_rules(struct kernel *k, uint64_t known, struct foreign_rules **r
         return 0;
     struct foreign_rules *r = *ret = MEM_NEW(struct foreign_rules);
     add_chain(r, "vpn", (struct foreign_hook){.number = NF_INET_PRE_ROUTING}, ACT_DROP);
+    if (has_blocklist)
+        add_chain(r, "bans", (struct foreign_hook){.number = NF_INET_FORWARD}, ACT_DROP);
     add_chain(r, "filter",
         (struct foreign_hook){.number = NF_INET_FORWARD, .drops = filter_drops != TRUTH_NO},
         filter_drops == TRUTH_YES ? ACT_DROP : ACT_ACCEPT);
@@ -79,7 +82,7 @@ static void expect_fix(void)
 {
     expect_text(shown(), "status/n1/reason/fix",
         "nft add rule inet filter base 'iifname \"lan\" oifname \"lan\" accept' # to outlast a "
-        "reboot, add the same to the configuration that creates table inet filter");
+        "reboot, also write each rule into the definition of table inet filter");
 }
 
 static int open_switch(void **state)
@@ -93,6 +96,7 @@ static int open_switch(void **state)
     ops.foreign_rules = read_rules;
     kernel->ops = &ops;
     entered = passed = 0;
+    has_blocklist = false;
     change_rules(TRUTH_NO);
     count(0, 0);
     count(0, 0);
@@ -116,6 +120,7 @@ static void test_packets_between_the_two_reads_are_no_drops(void **state)
 static void test_drops_just_before_a_repair_do_not_count_against_the_new_rules(void **state)
 {
     (void)state;
+    has_blocklist = true;
     for (enum truth drops = TRUTH_MAYBE; drops <= TRUTH_YES; drops++) {
         change_rules(drops);
         count(0, 0);
@@ -142,14 +147,32 @@ static void test_a_repair_before_the_first_measurement_raises_no_fault(void **st
     }
 }
 
-static void test_a_certain_drop_outlasts_other_changes_of_the_rules(void **state)
+static void test_the_first_drops_count_and_outlast_other_changes_of_the_rules(void **state)
 {
     (void)state;
-    change_rules(TRUTH_YES);
+    for (enum truth drops = TRUTH_MAYBE; drops <= TRUTH_YES; drops++) {
+        change_rules(drops);
+        count(5, 0);
+        expect_state("no-connectivity");
+        change_rules(drops);
+        expect_state("no-connectivity");
+        change_rules(TRUTH_NO); /* the middle of a reload */
+        count(0, 0);
+        change_rules(drops);
+        expect_state("no-connectivity");
+        count(1, 1);
+        expect_state("active");
+    }
+}
+
+static void test_a_change_of_the_rules_clears_drops_that_none_explains(void **state)
+{
+    (void)state;
     count(5, 0);
-    count(0, 0);
-    change_rules(TRUTH_YES);
     expect_state("no-connectivity");
+    change_rules(TRUTH_NO);
+    count(5, 0);
+    expect_state("active");
 }
 
 static void test_drops_count_while_the_rules_keep_changing(void **state)
@@ -161,7 +184,6 @@ static void test_drops_count_while_the_rules_keep_changing(void **state)
     }
     expect_text(shown(), "status/n1/state", "no-connectivity");
     expect_fix();
-    expect_state("active"); /* the last change may have repaired it */
 }
 
 int main(void)
@@ -171,7 +193,8 @@ int main(void)
         TEST(test_packets_between_the_two_reads_are_no_drops),
         TEST(test_drops_just_before_a_repair_do_not_count_against_the_new_rules),
         TEST(test_a_repair_before_the_first_measurement_raises_no_fault),
-        TEST(test_a_certain_drop_outlasts_other_changes_of_the_rules),
+        TEST(test_the_first_drops_count_and_outlast_other_changes_of_the_rules),
+        TEST(test_a_change_of_the_rules_clears_drops_that_none_explains),
         TEST(test_drops_count_while_the_rules_keep_changing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
