@@ -191,6 +191,21 @@ must 1 router delete red --yes
 all_translated "without a tenant"
 goes_on "and the guest's connection" four behind far
 
+must 1 router create red --exit host --yes
+node_kill 1 2>/dev/null
+tables=$(on n1 sh -c 'nft list table inet kar; nft list table bridge kar')
+for round in 1 2 3 4 5; do # tracking outlasts the rules only for a moment
+    [ $round = 1 ] || on n1 nft -f - <<<"$tables" || exit 1
+    quietly on n1 conntrack -F # a later flow could get the port of one that loading left untranslated
+    on far nft reset counters >/dev/null
+    on n1 unshare --mount sh -c 'mount -t tmpfs none /var/lib && exec sh "$0" purge' "$lab_source/packaging/debian/kar.postrm"
+    all_translated "purge $round"
+done
+check_none "a purge leaves no table" eval "on n1 nft list tables | found kar"
+node_start 1
+node_ready 1
+must 1 router delete red --yes
+
 kill "${senders[@]}" $ftp_server
 check_none "no fault in a log" nodes_log_faults
 
