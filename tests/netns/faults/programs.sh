@@ -8,7 +8,13 @@ doctor_says() { # node, check
 counters_of() { on "$1" nft list tables | found kar_bridged; }
 lacks_counters() { [ -n "$(counters_of "$1")" ] || echo "no counters"; }
 # Unlike `unhealthy`, it ignores that the nodes are just choosing their voters.
-faults_shown() { for i in 1 2 3; do node $i status -o json | gojq -c '.causes[]?, .node_faults[]?'; done; }
+faults_shown() {
+    local i said
+    for ((i = 1; i <= nodes_n; i++)); do
+        said=$(node $i status -o json 2>&1) || echo "n$i: $said"
+        gojq -c '.causes[]?, .node_faults[]?' <<<"$said"
+    done
+}
 # Longer than any of kar's grace periods.
 stays_healthy() { # what, namespace, address
     on "$2" ping -q -c 25 -i 0.2 "$3" >/dev/null
