@@ -17,8 +17,8 @@ enum {
      * One packet suffices if none has passed under the present rules. */
     BLOCKED_PACKETS = 3,
     BLOCKED_MS = 1500,
-    /* Drops are forgotten after this time without another one; sooner if no rule explains them
-     * and the rules have changed. */
+    /* Drops are forgotten after this time without another one, unless a rule certainly explains
+     * them; sooner if none may and the rules have changed. */
     FORGET_MS = 120000,
     FORGET_AFTER_CHANGE_MS = 3000,
     /* Between measurements while no rule sees bridged packets; a BPF program may still drop them.
@@ -141,7 +141,7 @@ static void flow_update(const struct agent *a, struct flow *f, time_ms now)
         /* In the interval of a repair, the old rules may have dropped all of these. */
         size_t before = w->rules_read == now ? count_suspects(a, host_rules_previous(a), f) : 0;
         f->blamed = before > f->suspects ? before : f->suspects;
-    } else if (now - f->last_drop > FORGET_MS ||
+    } else if ((now - f->last_drop > FORGET_MS && f->suspects != NO_DOUBT) ||
                (f->suspects == 0 && f->blamed == 0 && w->rules_changed >= f->last_drop &&
                    now - w->rules_changed > FORGET_AFTER_CHANGE_MS)) {
         f->dropped = 0;
@@ -155,6 +155,14 @@ static void flow_update(const struct agent *a, struct flow *f, time_ms now)
     f->entered = f->entered_now;
     f->passed = f->passed_now;
     f->entered_now = f->passed_now = 0;
+}
+
+/* Whether the fault of a flow outlasts its counters. */
+static bool is_still_blocked(const struct agent *a, const struct flow *f)
+{
+    return f->blocked && f->suspects == NO_DOUBT &&
+           a->host_firewall->last.filters[f->key.family == 6] &&
+           netstate_link(converge_desired(a), f->key.bridge) != NULL;
 }
 
 /* Returns whether the state of a switch, or its fix, may have changed. */
@@ -172,8 +180,9 @@ static bool flows_update(struct agent *a, const struct bridge_firewall *m, time_
             f->passed_now = m->passed.v[i].packets;
     for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, &p);) {
         f = p;
-        bool was = f->blocked, gone = f->entered_now == 0 && f->passed_now == 0;
+        bool was = f->blocked, has_expired = f->entered_now == 0 && f->passed_now == 0;
         flow_update(a, f, now);
+        const bool gone = has_expired && !is_still_blocked(a, f);
         news |= was != f->blocked || (was && (gone || w->rules_changed == now));
         if (gone)
             free(map_remove(&w->flows, &f->key, sizeof(f->key)));

@@ -175,6 +175,24 @@ static void test_a_change_of_the_rules_clears_drops_that_none_explains(void **st
     expect_state("active");
 }
 
+static void test_silence_clears_only_drops_that_no_rule_certainly_explains(void **state)
+{
+    (void)state;
+    change_rules(TRUTH_MAYBE);
+    count(5, 0);
+    expect_state("no-connectivity");
+    pass(130000);
+    expect_state("active");
+    change_rules(TRUTH_YES);
+    count(5, 0);
+    pass(130000);
+    expect_state("no-connectivity");
+    entered = 0; /* the counter expires */
+    expect_state("no-connectivity");
+    change_rules(TRUTH_NO);
+    expect_state("active");
+}
+
 static void test_drops_count_while_the_rules_keep_changing(void **state)
 {
     (void)state;
@@ -195,6 +213,7 @@ int main(void)
         TEST(test_a_repair_before_the_first_measurement_raises_no_fault),
         TEST(test_the_first_drops_count_and_outlast_other_changes_of_the_rules),
         TEST(test_a_change_of_the_rules_clears_drops_that_none_explains),
+        TEST(test_silence_clears_only_drops_that_no_rule_certainly_explains),
         TEST(test_drops_count_while_the_rules_keep_changing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
