@@ -91,8 +91,8 @@ END
 
 check_has "a guest that may do nothing gets its lease" "$(tenant_lease a)" 10.1.0.11/24
 until_is "and resolves names at its gateway" 10.1.0.12 resolve a 10.1.0.1 b.red.internal
-check "the fragments of a routed packet pass, IPv4" "$(pings d 10.1.0.12 -s 4000)" yes
-check "and IPv6" "$(pings d fd00:1::ff:fe00:c -s 4000)" yes
+check "the fragments of a routed packet pass, IPv4" "$(pings_in_fragments d 10.1.0.12)" yes
+check "and IPv6" "$(pings_in_fragments d fd00:1::ff:fe00:c)" yes
 serve b $((2000 + many))
 check "the last of $many rules, in a second firewall" "$(ask d 10.1.0.12 $((2000 + many)))" "b 10.2.0.14"
 until_none "an ICMP error about an allowed packet comes back" lacks exceeded on b ping -n -c 1 -W 2 -t 1 10.2.0.15

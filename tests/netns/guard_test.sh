@@ -47,7 +47,7 @@ ip -n m link set eth0 up
 
 until_none "a guarded guest passes duplicate address detection" ip -n a -6 address show tentative
 check "its packets and fragments arrive" \
-    "$(pings a 10.1.0.12 -s 4000) $(pings a fd00:1::12 -s 4000) $(pings w fe80::ff:fe00:11%eth0)" "yes yes yes"
+    "$(pings_in_fragments a 10.1.0.12) $(pings_in_fragments a fd00:1::12) $(pings w fe80::ff:fe00:11%eth0)" "yes yes yes"
 check_none "nothing that it sent was dropped" drops a 'to_entries[] | select(.value > 0)'
 check_none "without a guard every probe arrives" probes "watch w"$'\n'"$(guard_probes u no $u 10.1.0.14 fd00:1::14 "${neighbour[@]}")"
 check_none "with a guard only the honest ones do" guarded yes

@@ -195,6 +195,9 @@ pings() { # namespace, address, further options of ping
     wait_until quietly on "$1" ping -n -c 1 -i 0.3 -w 5 "${@:3}" "$2" && echo yes || echo no
 }
 
+# Each later fragment begins like a redirect or a router advertisement.
+pings_in_fragments() { pings "$1" "$2" -s 4000 -p "$([[ $2 == *:* ]] && echo 86 || echo 05)"; } # namespace, address
+
 # Prints those targets that answer within a few seconds; all are tried at once. A check that nothing is
 # printed needs another one that shows the same way open.
 answering() { # namespace, ADDRESS or ADDRESS,PORT…

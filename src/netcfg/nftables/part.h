@@ -114,6 +114,13 @@ struct nft_part {
 /* The key of a set of port ranges. For `meta l4proto` there, nft 1.0.6 writes an instruction that
  * newer kernels refuse. The rule must still match it, because in IPv6 conntrack skips AH. */
 #define NFT_PORT_RANGE "ct protocol . th dport"
+/* Two rules. Before reassembly, they must precede those that read a transport header: Linux 6.1
+ * takes other bytes of a later fragment for it. */
+/* clang-format off */
+#define NFT_LATER_FRAGMENTS(verdict) \
+    {"ip frag-off & 0x1fff != 0 " verdict, "has no transport header"}, \
+    {"meta protocol ip6 frag frag-off != 0 " verdict, "has no transport header"}
+/* clang-format on */
 #define NFT_LIST(array) (array), ARRAY_LEN(array)
 #define NFT_RULES(...) ((const struct nft_rule[]){__VA_ARGS__, {NULL, NULL}})
 

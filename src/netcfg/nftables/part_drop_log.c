@@ -47,9 +47,6 @@ _Static_assert(DROP_LOG_BURST * 60 <= DROP_LOG_PER_MINUTE * DROP_LOG_TIMEOUT_S, 
     {"meta protocol ip " match "goto drop_" chain "4", comment}, \
     {"meta protocol ip6 " match "goto drop_" chain "6", comment}
 #define HAS_PORTS "meta l4proto { 6, 17 } "
-#define LATER_FRAGMENTS \
-    {"ip frag-off & 0x1fff != 0 return", "the first fragment was recorded"}, \
-    {"meta protocol ip6 frag frag-off != 0 return", "the first fragment was recorded"}
 
 /* The type and code of ICMP are in the place of a source port. */
 #define FIREWALL(d, link, peer) \
@@ -58,13 +55,13 @@ _Static_assert(DROP_LOG_BURST * 60 <= DROP_LOG_PER_MINUTE * DROP_LOG_TIMEOUT_S, 
     FLOWS(d "_other", link, peer, "th dport & 0"), \
     RECORD(d "_frame", link, "frames", "meta protocol . ether saddr"), \
     {TABLE_BRIDGE, "drop_" d, NULL, NFT_RULES( \
-        LATER_FRAGMENTS, \
+        NFT_LATER_FRAGMENTS("return"), \
         BY_FAMILY(HAS_PORTS, d "_dport", "TCP or UDP"), \
         BY_FAMILY("meta l4proto { 1, 58 } ", d "_sport", "ICMP"), \
         BY_FAMILY("", d "_other", "another protocol"), \
         {"goto drop_" d "_frame", "not IP"})}, \
     {TABLE_BRIDGE, "drop_" d "_reply", NULL, NFT_RULES( \
-        LATER_FRAGMENTS, \
+        NFT_LATER_FRAGMENTS("return"), \
         BY_FAMILY(HAS_PORTS, d "_sport", "TCP or UDP"), \
         {"goto drop_" d, "has no ports"})}
 

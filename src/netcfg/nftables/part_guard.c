@@ -103,11 +103,13 @@ static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "guard_dhcp", NULL, NFT_RULES(
         {OWN_MAC("@th,288,48") " return", "the client's MAC address"},
         {DROP("mac"), "a request for another client"})},
-    {TABLE_BRIDGE, "guard_ipv4", NULL, NFT_RULES(
+    {TABLE_BRIDGE, "guard_ipv4_header", NULL, NFT_RULES(
         {"udp sport 67" DROP("server"), "from a DHCP server"},
         {"udp dport 68" DROP("server"), "to a DHCP client"},
         {"icmp type { redirect, router-advertisement }" DROP("server"), "a guest is not a router"},
-        {"udp dport 67 jump guard_dhcp", "to a DHCP server"},
+        {"udp dport 67 goto guard_dhcp", "to a DHCP server"})},
+    {TABLE_BRIDGE, "guard_ipv4", NULL, NFT_RULES(
+        {"ip frag-off & 0x1fff == 0 jump guard_ipv4_header", "has a transport header"},
         {"iifname . ip saddr @guard_ipv4 return", "the port's address"},
         {"ip saddr 0.0.0.0 udp dport 67 return", "a DHCP client without a lease"},
         ANY_ADDRESS,
@@ -127,16 +129,20 @@ static const struct nft_chain chains[] = {
         {"@th,0,8 != 133 ip6 length 32 @th,192,16 0x0e01 return", "with a nonce"},
         {DROP("mac"), "another link-layer address"})},
     {TABLE_BRIDGE, "guard_routed", NULL, NFT_RULES(
+        NFT_LATER_FRAGMENTS("return"),
         {"icmpv6 type 130-143" DROP("address"), "neighbour discovery and MLD are not routed"})},
+    {TABLE_BRIDGE, "guard_ipv6_source", NULL, NFT_RULES(
+        OWN_IPV6("@nh,64,128"),
+        {"iifname . ip6 saddr @guard_routes6 goto guard_routed", "from behind the guest"},
+        CHOSEN_IPV6("@nh,64,128", "@nh,64,64", "@nh,152,16", "address"))},
     {TABLE_BRIDGE, "guard_ipv6_payload", NULL, NFT_RULES(
+        {"frag frag-off != 0 goto guard_ipv6_source", "has no transport header"},
         {"udp sport 547" DROP("server"), "from a DHCPv6 server"},
         {"udp dport 546" DROP("server"), "to a DHCPv6 client"},
         {"icmpv6 type { nd-router-advert, nd-redirect }" DROP("server"), "a guest is not a router"},
         {"icmpv6 type { 133, 135, 136 } jump guard_nd", "neighbour discovery"},
         {"ip6 saddr :: icmpv6 type { 131, 133, 135, 143 } return", "before the first address"},
-        OWN_IPV6("@nh,64,128"),
-        {"iifname . ip6 saddr @guard_routes6 goto guard_routed", "from behind the guest"},
-        CHOSEN_IPV6("@nh,64,128", "@nh,64,64", "@nh,152,16", "address"))},
+        {"goto guard_ipv6_source", "its address"})},
     /* RFC 7113: an extension header after the fragment header can move the ICMPv6 header into a
      * later fragment. */
     {TABLE_BRIDGE, "guard_ipv6", NULL, NFT_RULES(

@@ -50,6 +50,7 @@ static const struct nft_chain chains[] = {
         {"icmpv6 type nd-redirect oifname @router_switches counter drop", "guests always use the gateway"})},
     {TABLE_BRIDGE, "router_postrouting", NULL, NFT_RULES(
         {"udp dport > 547 return", "not DHCP"},
+        NFT_LATER_FRAGMENTS("return"),
         {"udp dport { 67, 68, 546, 547 } oifname @router_tunnels counter drop", "each node serves DHCP itself"},
         {"icmpv6 type { nd-router-solicit, nd-router-advert } oifname @router_tunnels counter drop", "each node advertises itself"})},
 };

@@ -36,6 +36,7 @@ static const struct nft_chain chains[] = {
         {"update @dhcp_requests { iifname timeout 1m limit rate over 10/second burst 40 packets } counter drop",
             "one guest must not keep the server from the others"})},
     {TABLE_BRIDGE, "dhcp_server_seen", NULL, NFT_RULES(
+        NFT_LATER_FRAGMENTS("return"),
         /* nft 1.0.6 omits `ether type vlan` from a listing, which it then cannot load. */
         {"vlan id != 4095 update @dhcp_servers_tagged { iifname . ip saddr . vlan id" FOR_A_WHILE, "in a VLAN"},
         {"ether type ip update @dhcp_servers { iifname . ip saddr" FOR_A_WHILE, "untagged"})},
