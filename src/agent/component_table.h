@@ -43,6 +43,7 @@
     X(foreign_qdiscs, struct foreign_qdiscs) \
     X(forwarding_reload, struct forwarding_reload) \
     X(forwarding_frr, struct forwarding_frr) \
+    X(translated_connections, struct translated_connections) \
     X(first_guest, struct first_guest) \
     X(repair_log, struct repair_log) \
     X(nic_watch, struct map) \

@@ -114,6 +114,15 @@ passive_transfer() {
 with socket.create_connection((ftp := ftplib.FTP("203.0.113.1", timeout=10)).makepasv(), 10) as data:
     print(data.recv(99).decode())' 2>&1
 }
+nsenter --net=/run/netns/server socat UDP6-RECVFROM:80,fork PIPE &
+echo_server=$!
+echoed() { # client, address
+    on "$1" /usr/bin/python3 -BS -c 'import socket, sys
+s = socket.socket(socket.AF_INET6 if ":" in sys.argv[1] else socket.AF_INET, socket.SOCK_DGRAM)
+s.settimeout(10)
+s.sendto(bytes(4000), (sys.argv[1], 80))
+print(len(s.recv(9000)))' "$2" 2>&1
+}
 server_answers() { # when
     local address
     check_has "$1: a forward" "$(ask far 203.0.113.1 8080)" "server "
@@ -123,6 +132,9 @@ server_answers() { # when
     for address in 172.29.0.2 fd00:29::2; do
         check_has "$1: $address answers" "$(ask plain $address 80)" "server "
         check "$1: also a ping" "$(pings plain $address)" yes
+        check "$1: and one in fragments" "$(pings plain $address -s 4000)" yes
+        check "$1: a datagram in fragments returns" "$(echoed plain $address)" 4000
+        check "$1: also without NAT" "$(echoed n1 $address)" 4000
         check_has "$1: and with an error" "$(on plain socat -t 3 - "UDP:${address/fd00*/[$address]}:81" <<<x 2>&1)" refused
         check_has "$1: it gets an error too" "$(error_for_reply "${address/fd00*/[$address]}")" refused
         check_none "$1: its own firewall applies" answering plain $address,82
@@ -138,7 +150,16 @@ goes_on "an older connection goes on" old plain server
 opens new tcp plain server fd00:29::2 1000
 goes_on "so does a newer one" new plain server
 must 1 router delete red --yes
+goes_on "the newer connection outlasts the tenant" new plain server
 server_answers "after the tenant"
+node_kill 1 2>/dev/null
+node_start 1
+node_ready 1
+until_none "the node is converged meanwhile" lacks converged node 1 status
+goes_on "it also outlasts a restart" new plain server
+on n1 nft flush set bridge kar zones_translated # as when the connections have ended
+until_none "the tracking ends with them" eval "on n1 nft list tables | found kar"
+server_answers "without tracking"
 
 # A switch keeps kar's tables.
 must 1 switch create lan
@@ -194,19 +215,21 @@ goes_on "and the guest's connection" four behind far
 must 1 router create red --exit host --yes
 node_kill 1 2>/dev/null
 tables=$(on n1 sh -c 'nft list table inet kar; nft list table bridge kar')
-for round in 1 2 3 4 5; do # tracking outlasts the rules only for a moment
-    [ $round = 1 ] || on n1 nft -f - <<<"$tables" || exit 1
+purge() { on n1 unshare --mount sh -c 'mount -t tmpfs none /var/lib && exec sh "$0" purge' "$lab_source/packaging/debian/kar.postrm"; }
+by_hand() { grep '^nft .*table bridge kar' "$lab_source/docs/tasks/isolation.md" | quietly on n1 sh; }
+for removal in {purge,by_hand}{,,,,}; do # tracking outlasts the rules only for a moment
+    quietly on n1 nft list table inet kar || on n1 nft -f - <<<"$tables" || exit 1
     quietly on n1 conntrack -F # a later flow could get the port of one that loading left untranslated
     on far nft reset counters >/dev/null
-    on n1 unshare --mount sh -c 'mount -t tmpfs none /var/lib && exec sh "$0" purge' "$lab_source/packaging/debian/kar.postrm"
-    all_translated "purge $round"
+    $removal
+    all_translated "$removal"
+    check_none "$removal leaves no table" eval "on n1 nft list tables | found kar"
 done
-check_none "a purge leaves no table" eval "on n1 nft list tables | found kar"
 node_start 1
 node_ready 1
 must 1 router delete red --yes
 
-kill "${senders[@]}" $ftp_server
+kill "${senders[@]}" $ftp_server $echo_server
 check_none "no fault in a log" nodes_log_faults
 
 if [ -n "${KAR_MAY_UNLOAD:-}" ]; then

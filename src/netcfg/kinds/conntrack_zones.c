@@ -293,10 +293,18 @@ static bool firewall_bridges_have_zone(const struct render_host *host, uint8_t f
                                        family, &zone) != TRUTH_NO;
 }
 
+static bool needs_tracking(const struct renderer *r)
+{
+    const struct render_host *h = r->host;
+    return nft_parts_of(r->out) & 1U << PART_ZONES ||
+           (conntrack_is_used(h->actual) && h->has_translated_connections != NULL &&
+               h->has_translated_connections(h->translated_ctx));
+}
+
 void render_untracked(struct renderer *r)
 {
     const struct host_tracking *expected = &r->host->tracking;
-    if (r->host->scope != NULL || !(nft_parts_of(r->out) & 1U << PART_ZONES))
+    if (r->host->scope != NULL || !needs_tracking(r))
         return;
     if (expected->zones)
         repeat_foreign_zones(r);

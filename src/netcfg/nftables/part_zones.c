@@ -13,6 +13,8 @@
 
 /* clang-format off */
 #define ZONE "conntrack zone"
+#define DATAGRAM4 "ip saddr . ip daddr . ip id"
+#define DATAGRAM6 "ip6 saddr . ip6 daddr . frag id"
 
 static const struct nft_set sets[] = {
     [ZONES_OF_BRIDGES] = {TABLE_BRIDGE, "zones_of_bridges", ZONE, {NFT_IFNAME}, {NFT_ZONE}},
@@ -32,6 +34,10 @@ static const struct nft_set sets[] = {
     [ZONES_TRANSLATED] = {TABLE_BRIDGE, "zones_translated", ZONE, {NFT_MAC, NFT_MAC, NFT_PORT, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS | NFT_LARGE},
     [ZONES_TRANSLATED_ICMP] = {TABLE_BRIDGE, "zones_translated_icmp", ZONE, {NFT_MAC, NFT_MAC, NFT_MARK}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS | NFT_LARGE,
         .type = "typeof ether saddr . ether daddr . @th,0,32"},
+    [ZONES_FRAGMENTED4] = {TABLE_BRIDGE, "zones_fragmented4", ZONE, {NFT_IPV4, NFT_IPV4, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS | NFT_LARGE,
+        .type = "typeof " DATAGRAM4},
+    [ZONES_FRAGMENTED6] = {TABLE_BRIDGE, "zones_fragmented6", ZONE, {NFT_IPV6, NFT_IPV6, NFT_MARK}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS | NFT_LARGE,
+        .type = "typeof " DATAGRAM6},
 };
 
 /* ICMP and TCP may be invalid for other reasons. The rate bounds the size of the set. */
@@ -45,33 +51,38 @@ static const struct nft_set sets[] = {
     {"iifname @isolated fib " address " type local ct zone set " NFT_TEXT(ZONE_BRIDGED) " accept", "bridged past the host"}
 
 /* So would one in a firewall bridge of Proxmox VE on this host, where only NAT's choice of another
- * port avoids that. Such connections get their own zone there, and the guest's others keep theirs. */
+ * port avoids that. Such connections get their own zone there, and the guest's others keep theirs.
+ * An echo needs none: Linux chooses another identifier before the bridge confirms it. */
 #define OF_HOST "ether saddr . ether daddr . "
 #define OF_GUEST "ether daddr . ether saddr . "
 #define HAS_PORTS "meta l4proto { 6, 17, 132 } "
 #define NOTE(set, key, time) "update @zones_translated" set " { " OF_HOST key " timeout " time " } "
 #define NOTE_PORTS(time) NOTE("", "th sport . th dport", time) NOTE("_icmp", "@th,0,32", "1m") "return"
-#define REZONE(match, set, comment) \
-    {match " @zones_translated" set " ct zone set " NFT_TEXT(ZONE_BRIDGED) " return", comment, USE_FIREWALL_BRIDGES | USE_BRIDGE_TRACKING}
+#define REZONE(match, set, comment) {match " @zones_translated" set " goto zone_translated", comment, USE_FIREWALL_BRIDGES}
 #define REZONE_ICMP(protocol, key, comment) \
     REZONE("meta l4proto " protocol " " OF_HOST key, "_icmp", comment), REZONE("meta l4proto " protocol " " OF_GUEST key, "_icmp", comment)
 #define TO_NOTE(text, comment) {text, comment, USE_FIREWALL_BRIDGES | USE_BRIDGE_TRACKING}
 
 static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "zone_note_translated", NULL, NFT_RULES(
-        TO_NOTE("ct state new " SET_LABEL(REZONED), "an older connection may have got another port"),
-        TO_NOTE("ct state related meta l4proto != { 1, 58 } " SET_LABEL(REZONED), "a new one that a helper expects"),
+        NFT_LATER_FRAGMENTS("return"),
+        TO_NOTE("ct state new,related " HAS_PORTS SET_LABEL(REZONED), "an older connection may have got another port"),
         TO_NOTE(HAS_LABEL(REZONED) HAS_PORTS "ct expiration > 200s " NOTE_PORTS("3h"), "an open connection"),
         TO_NOTE(HAS_LABEL(REZONED) HAS_PORTS NOTE_PORTS("5m"), "one that ends soon"),
         TO_NOTE(HAS_LABEL(REZONED) "ct state related meta l4proto 1 " NOTE("_icmp", "@th,224,32", "10s") "return", "an error"),
-        TO_NOTE(HAS_LABEL(REZONED) "ct state related meta l4proto 58 " NOTE("_icmp", "@th,384,32", "10s") "return", "an error"),
-        TO_NOTE(HAS_LABEL(REZONED) "meta l4proto { 1, 58 } " NOTE("_icmp", "@th,32,32", "10s"), "an echo request"))},
+        TO_NOTE(HAS_LABEL(REZONED) "ct state related meta l4proto 58 " NOTE("_icmp", "@th,384,32", "10s") "return", "an error"))},
+    /* All fragments need the same zone to be reassembled, but only the first has the ports. */
+    {TABLE_BRIDGE, "zone_translated", NULL, NFT_RULES(
+        TO_NOTE("ip frag-off & 0x3fff == 0x2000 update @zones_fragmented4 { " DATAGRAM4 " timeout 2s }", "a first fragment"),
+        TO_NOTE("frag frag-off 0 update @zones_fragmented6 { " DATAGRAM6 " timeout 2s }", "a first fragment"),
+        TO_NOTE("ct zone set " NFT_TEXT(ZONE_BRIDGED), "apart from its entry in the host's zone"))},
+    {TABLE_BRIDGE, "zone_of_fragment", NULL, NFT_RULES(
+        {DATAGRAM4 " @zones_fragmented4 goto zone_translated", "like the first one", USE_FIREWALL_BRIDGES},
+        {DATAGRAM6 " @zones_fragmented6 goto zone_translated", "like the first one", USE_FIREWALL_BRIDGES})},
     {TABLE_BRIDGE, "zone_of_translated", NULL, NFT_RULES(
-        {"ip frag-off & 0x3fff != 0 return", "all fragments need the same zone", USE_FIREWALL_BRIDGES},
-        {"exthdr frag exists return", "all fragments need the same zone", USE_FIREWALL_BRIDGES},
+        NFT_LATER_FRAGMENTS("goto zone_of_fragment"),
         REZONE(HAS_PORTS OF_HOST "th sport . th dport", "", "to the guest"),
         REZONE(HAS_PORTS OF_GUEST "th dport . th sport", "", "a reply"),
-        REZONE_ICMP("{ 1, 58 }", "@th,32,32", "an echo"),
         REZONE_ICMP("1", "@th,224,32", "an error that quotes the ports"),
         REZONE_ICMP("58", "@th,384,32", "an error that quotes the ports"))},
     {TABLE_BRIDGE, "zone_of_vlan", NULL, NFT_RULES(

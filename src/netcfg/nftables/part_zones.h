@@ -22,7 +22,10 @@ enum zones_set {
     /* Dynamic, of the host's NAT towards them: the MAC addresses of host and guest, and their
        ports. */
     ZONES_TRANSLATED,
-    ZONES_TRANSLATED_ICMP, /* the same with the 32 bits that an echo reply or an error repeats */
+    ZONES_TRANSLATED_ICMP, /* the same with the ports as an error quotes them */
+    /* The addresses and identification of such a datagram in fragments. */
+    ZONES_FRAGMENTED4,
+    ZONES_FRAGMENTED6,
 };
 
 /* For frames that br_netfilter shows to the IP layer, and that must not meet the host's NAT. */

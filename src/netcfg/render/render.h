@@ -142,6 +142,9 @@ struct render_host {
     void *qdiscs_ctx;
     struct host_tracking tracking;
     const struct foreign_rules *foreign_rules; /* where `tracking` has zones */
+    /* Whether ZONES_TRANSLATED has an element; NULL: it has none. */
+    bool (*has_translated_connections)(void *ctx);
+    void *translated_ctx;
     const struct map *restored_forwarding; /* names of links whose manager wants it on; or NULL */
     bool restores_ipv6_forwarding;         /* the same for the whole host */
     /* Whether a router has stopped answering neighbour discovery; NULL: none has. */

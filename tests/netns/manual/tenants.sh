@@ -39,6 +39,7 @@ describe_tenants() {
             --endpoint node=n2,address=198.51.100.2 --timeout 5m' expect='[01]'
         ;;
     'isolation:nft list table inet filter') setup='on n1 "nft add table inet filter"' ;;
+    isolation:nft*'bridge kar'*) tested_by=tests/netns/bridge_tracking_test.sh ;;
     isolation:systemctl*) tested_by=tests/vm/package_check.sh ;;
 
     *) [[ $command == @(karctl|ip|nft)\ * ]] ;;
