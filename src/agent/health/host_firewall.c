@@ -141,7 +141,9 @@ static void flow_update(const struct agent *a, struct flow *f, time_ms now)
         /* In the interval of a repair, the old rules may have dropped all of these. */
         size_t before = w->rules_read == now ? count_suspects(a, host_rules_previous(a), f) : 0;
         f->blamed = before > f->suspects ? before : f->suspects;
-    } else if ((now - f->last_drop > FORGET_MS && f->suspects != NO_DOUBT) ||
+    } else if (f->suspects == NO_DOUBT && w->last.filters[f->key.family == 6]) {
+        f->last_drop = now; /* the guests are silent, but the rule would drop their packets */
+    } else if (now - f->last_drop > FORGET_MS ||
                (f->suspects == 0 && f->blamed == 0 && w->rules_changed >= f->last_drop &&
                    now - w->rules_changed > FORGET_AFTER_CHANGE_MS)) {
         f->dropped = 0;
@@ -160,7 +162,7 @@ static void flow_update(const struct agent *a, struct flow *f, time_ms now)
 /* Whether the fault of a flow outlasts its counters. */
 static bool is_still_blocked(const struct agent *a, const struct flow *f)
 {
-    return f->blocked && f->suspects == NO_DOUBT &&
+    return f->dropped > 0 && f->blamed == NO_DOUBT &&
            a->host_firewall->last.filters[f->key.family == 6] &&
            netstate_link(converge_desired(a), f->key.bridge) != NULL;
 }

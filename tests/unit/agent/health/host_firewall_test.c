@@ -189,6 +189,10 @@ static void test_silence_clears_only_drops_that_no_rule_certainly_explains(void 
     expect_state("no-connectivity");
     entered = 0; /* the counter expires */
     expect_state("no-connectivity");
+    change_rules(TRUTH_NO); /* the middle of a reload */
+    count(0, 0);
+    change_rules(TRUTH_YES);
+    expect_state("no-connectivity");
     change_rules(TRUTH_NO);
     expect_state("active");
 }
