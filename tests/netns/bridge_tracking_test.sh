@@ -145,21 +145,36 @@ opens old tcp plain server 172.29.0.2 1000
 sleep 3 # kard reads the host's rules each second
 must 1 router create red --exit host --yes
 server_answers "with a tenant"
-check_none "a saved ruleset loads" eval "on n1 nft list table bridge kar | unshare -n nft -c -f -"
 goes_on "an older connection goes on" old plain server
 opens new tcp plain server fd00:29::2 1000
 goes_on "so does a newer one" new plain server
+check_none "a saved ruleset loads" eval "on n1 nft list table bridge kar | unshare -n nft -f -"
+set_mtu() { for link in server:eth0 n1:{v-server,fwln7i0,fwpr7p0,fwbr7i0,lanbr}; do ip -n "${link%:*}" link set "${link#*:}" mtu "$1"; done; }
+set_mtu 9000
+until_is "fragments keep their size in a bridge with a larger MTU" 4000 echoed plain fd00:29::2
+set_mtu 1500
 must 1 router delete red --yes
 goes_on "the newer connection outlasts the tenant" new plain server
 server_answers "after the tenant"
 node_kill 1 2>/dev/null
+on n1 nft add chain bridge kar of_another_version
 node_start 1
 node_ready 1
 until_none "the node is converged meanwhile" lacks converged node 1 status
-goes_on "it also outlasts a restart" new plain server
+check "it also outlasts an upgrade" "$(flows send new plain server "$patience") $(flows send new server plain "$patience")" "yes yes"
+node_kill 1 2>/dev/null
 on n1 nft flush set bridge kar zones_translated # as when the connections have ended
+node_start 1
+node_ready 1
 until_none "the tracking ends with them" eval "on n1 nft list tables | found kar"
 server_answers "without tracking"
+must 1 router create red --exit host --yes
+check_has "a new translated connection" "$(ask plain 172.29.0.2 80)" "server "
+must 1 router delete red --yes
+on n1 nft 'table ip strict { chain in { type filter hook input priority 0; udp dport 7001 ct state != new drop; }; }'
+tables_after_broadcast() { broadcast && on n1 nft list tables | found kar; }
+until_none "the tracking ends sooner if it loses broadcasts" tables_after_broadcast
+on n1 nft delete table ip strict
 
 # A switch keeps kar's tables.
 must 1 switch create lan

@@ -98,8 +98,15 @@ static bool work(struct agent *a)
     const object_id owner = found.code ? tracking_owner(converge_desired(a)) : (object_id){0};
     health_changed_if(
         a, !ID_EQ(&owner, &b->owner) || strcmp(found.fix.text, b->finding.fix.text) != 0);
+    if (found.code && ID_IS_ZERO(&owner)) /* no object needs the tracking */
+        converge_invalidate(a, FULL_HOST);
     *b = (struct lost_broadcasts){found, owner, agent_now(a) + POLL_MS};
     return true;
+}
+
+static void add_render_inputs(struct agent *a, struct render_host *host)
+{
+    host->loses_broadcasts = a->lost_broadcasts->finding.code != 0;
 }
 
 static void faults(struct agent *a)
@@ -114,6 +121,7 @@ const struct component lost_broadcasts_component = {
     .runs = RUNS_AS_MEMBER,
     .work = work,
     .deadline = deadline,
+    .render_inputs = add_render_inputs,
     .faults = faults,
     .fault_rank = RANK_SWITCHING,
 };

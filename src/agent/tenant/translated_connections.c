@@ -6,7 +6,9 @@
 #include "agent/converge/converge.h"
 #include "netcfg/nftables/part_zones.h"
 
-enum { POLL_MS = 10000 };
+/* As long as an open connection stays noted: after an upgrade has emptied the set, it takes that
+ * long to list them all again. */
+enum { POLL_MS = 3 * 3600 * 1000 };
 
 struct translated_connections {
     time_ms poll_at; /* 0: the tracking is not being kept */
@@ -21,7 +23,7 @@ static bool has_translated_connections(void *ctx)
         return true;
     const int r = a->kernel->ops->elements(
         a->kernel, PART_ZONES, ZONES_TRANSLATED, NULL, &seen, NULL);
-    if (r == -ERR_BUSY || seen.n > 0)
+    if (r < 0 || seen.n > 0)
         t->poll_at = agent_now(a) + POLL_MS;
     free(seen.v);
     return t->poll_at != 0;
@@ -37,8 +39,7 @@ static bool work(struct agent *a)
     if (deadline(a) > agent_now(a))
         return false;
     a->translated_connections->poll_at = 0;
-    if (!has_translated_connections(a))
-        converge_invalidate(a, FULL_HOST);
+    converge_invalidate(a, FULL_HOST);
     return true;
 }
 
@@ -51,7 +52,7 @@ static void add_render_inputs(struct agent *a, struct render_host *host)
 const struct component translated_connections_component = {
     .state_bytes = sizeof(struct translated_connections),
     .survives_leave = true,
-    .runs = RUNS_AS_MEMBER | RUNS_WITHOUT_CLUSTER,
+    .runs = RUNS_UNTIL_STOP,
     .work = work,
     .deadline = deadline,
     .render_inputs = add_render_inputs,

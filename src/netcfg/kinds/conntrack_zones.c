@@ -293,18 +293,21 @@ static bool firewall_bridges_have_zone(const struct render_host *host, uint8_t f
                                        family, &zone) != TRUTH_NO;
 }
 
-static bool needs_tracking(const struct renderer *r)
+/* The parts of another version's tables are not known. Connections that are reset can be opened
+ * again, so they matter less than broadcasts that keep being lost. */
+static bool keeps_tracking(const struct render_host *h)
 {
-    const struct render_host *h = r->host;
-    return nft_parts_of(r->out) & 1U << PART_ZONES ||
-           (conntrack_is_used(h->actual) && h->has_translated_connections != NULL &&
-               h->has_translated_connections(h->translated_ctx));
+    const struct netstate *s = h->actual;
+    const bool may_track = conntrack_is_used(s) || (s->rulesets.n > 0 && !s->rulesets.v[0].intact);
+    return may_track && !h->loses_broadcasts && h->has_translated_connections != NULL &&
+           h->has_translated_connections(h->translated_ctx);
 }
 
 void render_untracked(struct renderer *r)
 {
     const struct host_tracking *expected = &r->host->tracking;
-    if (r->host->scope != NULL || !needs_tracking(r))
+    if (r->host->scope != NULL ||
+        !(nft_parts_of(r->out) & 1U << PART_ZONES || keeps_tracking(r->host)))
         return;
     if (expected->zones)
         repeat_foreign_zones(r);

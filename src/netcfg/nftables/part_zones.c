@@ -56,26 +56,31 @@ static const struct nft_set sets[] = {
 #define OF_HOST "ether saddr . ether daddr . "
 #define OF_GUEST "ether daddr . ether saddr . "
 #define HAS_PORTS "meta l4proto { 6, 17, 132 } "
-#define NOTE(set, key, time) "update @zones_translated" set " { " OF_HOST key " timeout " time " } "
-#define NOTE_PORTS(time) NOTE("", "th sport . th dport", time) NOTE("_icmp", "@th,0,32", "1m") "return"
+#define NOTE_ICMP(key) "update @zones_translated_icmp { " OF_HOST key " timeout 1m } return"
+/* An element that expires later than its first timeout would keep a saved ruleset from loading. */
+#define NOTE_PORTS(time) "update @zones_translated { " OF_HOST "th sport . th dport timeout " time " } "
 #define REZONE(match, set, comment) {match " @zones_translated" set " goto zone_translated", comment, USE_FIREWALL_BRIDGES}
 #define REZONE_ICMP(protocol, key, comment) \
     REZONE("meta l4proto " protocol " " OF_HOST key, "_icmp", comment), REZONE("meta l4proto " protocol " " OF_GUEST key, "_icmp", comment)
+#define FIRST_FRAGMENT4 "ip frag-off & 0x3fff == 0x2000 "
+#define FIRST_FRAGMENT6 "meta protocol ip6 frag frag-off 0 "
 #define TO_NOTE(text, comment) {text, comment, USE_FIREWALL_BRIDGES | USE_BRIDGE_TRACKING}
 
 static const struct nft_chain chains[] = {
     {TABLE_BRIDGE, "zone_note_translated", NULL, NFT_RULES(
         NFT_LATER_FRAGMENTS("return"),
         TO_NOTE("ct state new,related " HAS_PORTS SET_LABEL(REZONED), "an older connection may have got another port"),
-        TO_NOTE(HAS_LABEL(REZONED) HAS_PORTS "ct expiration > 200s " NOTE_PORTS("3h"), "an open connection"),
-        TO_NOTE(HAS_LABEL(REZONED) HAS_PORTS NOTE_PORTS("5m"), "one that ends soon"),
-        TO_NOTE(HAS_LABEL(REZONED) "ct state related meta l4proto 1 " NOTE("_icmp", "@th,224,32", "10s") "return", "an error"),
-        TO_NOTE(HAS_LABEL(REZONED) "ct state related meta l4proto 58 " NOTE("_icmp", "@th,384,32", "10s") "return", "an error"))},
-    /* All fragments need the same zone to be reassembled, but only the first has the ports. */
+        TO_NOTE(HAS_LABEL(REZONED) HAS_PORTS NOTE_PORTS("3h") "ct expiration <= 200s " NOTE_PORTS("5m"), "shorter if it ends soon"),
+        TO_NOTE(HAS_LABEL(REZONED) HAS_PORTS NOTE_ICMP("@th,0,32"), "for errors about it"),
+        TO_NOTE(HAS_LABEL(REZONED) "ct state related meta l4proto 1 " NOTE_ICMP("@th,224,32"), "an error"),
+        TO_NOTE(HAS_LABEL(REZONED) "ct state related meta l4proto 58 " NOTE_ICMP("@th,384,32"), "an error"))},
+    /* All fragments need the same zone to be reassembled, but only the first has the ports. The IP
+     * layer sets the zone where it can: reassembly in the bridge forgets the size of the fragments. */
     {TABLE_BRIDGE, "zone_translated", NULL, NFT_RULES(
-        TO_NOTE("ip frag-off & 0x3fff == 0x2000 update @zones_fragmented4 { " DATAGRAM4 " timeout 2s }", "a first fragment"),
-        TO_NOTE("frag frag-off 0 update @zones_fragmented6 { " DATAGRAM6 " timeout 2s }", "a first fragment"),
-        TO_NOTE("ct zone set " NFT_TEXT(ZONE_BRIDGED), "apart from its entry in the host's zone"))},
+        TO_NOTE(FIRST_FRAGMENT4 "update @zones_fragmented4 { " DATAGRAM4 " timeout 2s }", "a first fragment"),
+        TO_NOTE(FIRST_FRAGMENT6 "update @zones_fragmented6 { " DATAGRAM6 " timeout 2s }", "a first fragment"),
+        {"meta priority set " NFT_TEXT(ZONE_BRIDGED), "for zone_from_bridge", USE_FIREWALL_BRIDGES | USE_UNTRACKED_FRAMES},
+        {"ct zone set " NFT_TEXT(ZONE_BRIDGED), "this bridge tracks it", USE_FIREWALL_BRIDGES | USE_BRIDGE_TRACKING, USE_UNTRACKED_FRAMES})},
     {TABLE_BRIDGE, "zone_of_fragment", NULL, NFT_RULES(
         {DATAGRAM4 " @zones_fragmented4 goto zone_translated", "like the first one", USE_FIREWALL_BRIDGES},
         {DATAGRAM6 " @zones_fragmented6 goto zone_translated", "like the first one", USE_FIREWALL_BRIDGES})},
@@ -84,11 +89,14 @@ static const struct nft_chain chains[] = {
         REZONE(HAS_PORTS OF_HOST "th sport . th dport", "", "to the guest"),
         REZONE(HAS_PORTS OF_GUEST "th dport . th sport", "", "a reply"),
         REZONE_ICMP("1", "@th,224,32", "an error that quotes the ports"),
-        REZONE_ICMP("58", "@th,384,32", "an error that quotes the ports"))},
+        REZONE_ICMP("58", "@th,384,32", "an error that quotes the ports"),
+        TO_NOTE(FIRST_FRAGMENT4 "delete @zones_fragmented4 { " DATAGRAM4 " }", "another datagram has had this identification"))},
     {TABLE_BRIDGE, "zone_of_vlan", NULL, NFT_RULES(
         {"ether type vlan ct zone set vlan id . meta ibrname map @zones_of_tags", "a tagged frame", USE_BRIDGE_TRACKING},
         {"ether type != vlan ct zone set meta ibrpvid . meta ibrname map @zones_of_pvids", "an untagged frame", USE_BRIDGE_TRACKING})},
     {TABLE_INET, "zone_from_bridge", NULL, NFT_RULES(
+        {"meta priority " NFT_TEXT(ZONE_BRIDGED) " meta priority set 0 ct zone set " NFT_TEXT(ZONE_BRIDGED) " accept", "of the host's NAT",
+            USE_FIREWALL_BRIDGES},
         PASSING_BY("saddr"),
         PASSING_BY("daddr"),
         {"ct zone set 0", "the host tracks it as usual"})},

@@ -145,6 +145,7 @@ struct render_host {
     /* Whether ZONES_TRANSLATED has an element; NULL: it has none. */
     bool (*has_translated_connections)(void *ctx);
     void *translated_ctx;
+    bool loses_broadcasts; /* the host's firewall drops some because bridges track connections */
     const struct map *restored_forwarding; /* names of links whose manager wants it on; or NULL */
     bool restores_ipv6_forwarding;         /* the same for the whole host */
     /* Whether a router has stopped answering neighbour discovery; NULL: none has. */
