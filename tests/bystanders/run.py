@@ -209,10 +209,17 @@ class Run:
     def reboot_kar_first(self):
         self.reboot("--kar-first")
 
+    def stop(self, name):
+        match = f"--ns $$ --nslist net --exact '{name}'"
+        self.lab.shell("n1", f"pkill {match}; while pgrep {match}; do :; done")
+
     def purge(self):
         self.command("karctl leave --yes --force")
         self.networks = []
-        self.lab.shell("n1", "pkill --ns $$ --nslist net '^kard'; while pgrep --ns $$ --nslist net '^kard'; do :; done")
+        self.stop("kard")  # in the order of the units, or the tables would end with kard-filter
+        self.lab.shell("n1", '"$KARD" --disown-filter')
+        self.stop("kard-.*")
+        self.check_bystanders()
         self.command(f"sh {SOURCE}/packaging/debian/kar.postrm purge")
 
     def plan(self, count, with_kar):
