@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 
 progress_pid="" command_pid=""
-error_pattern='FAILED|ERROR|error: |Sanitizer|✖'
+error_pattern='FAILED|VIOLATION|ERROR|error: |Sanitizer|✖'
 
 progress_of() { # the log of ninja or ctest
     awk '/^\[[0-9]+\/[0-9]+\]/ { line = "building " $1 }
