@@ -76,7 +76,7 @@ bool host_files_ifupdown2_is_running(void)
     char inode[64], line[256];
     struct stat st;
     bool held = false;
-    FILE *locks = stat("/run/network/.lock", &st) == 0 ? fopen("/proc/locks", "re") : NULL;
+    FILE *locks = stat(IFUPDOWN2_LOCK, &st) == 0 ? fopen("/proc/locks", "re") : NULL;
     if (!locks)
         return false;
     snprintf(inode, sizeof(inode), " %02x:%02x:%llu ", major(st.st_dev), minor(st.st_dev),

@@ -8,7 +8,10 @@
  * caller's (host_files_done). */
 void host_files_read(const char *root, struct host_files *ret);
 
-/* Whether a process holds the lock that ifupdown2 takes for ifup, ifdown and ifreload. */
+/* ifupdown2 truncates and locks this file for ifup, ifdown and ifreload. */
+#define IFUPDOWN2_LOCK "/run/network/.lock"
+
+/* Whether a process holds that lock. */
 bool host_files_ifupdown2_is_running(void);
 
 #endif

@@ -2,7 +2,7 @@
 # ifupdown2 leaves forwarding as it is where kar has borrowed it. After a reload, a bridge of Proxmox VE must
 # have what it would have without kar.
 #
-# test: netns 20s 40%
+# test: netns 25s 40%
 # needs: br_netfilter
 # packages: ifupdown2 bridge-utils ipset wireguard-go
 here=$(dirname "$0")
@@ -23,6 +23,26 @@ quietly lab exec n1 karctl switch create guests --nat
 reset
 lab reload n1 network
 until_is "a reload turns it on for the host" 1 forwarding
+
+reset_and_pause_kard() {
+    reset
+    sleep 1
+    kill -STOP "$(<"$LAB_DIR/n1/pid")"
+}
+resume_kard() { kill -CONT "$(<"$LAB_DIR/n1/pid")"; }
+
+reset_and_pause_kard
+lab reload n1 network
+resume_kard
+until_is "so does one that ends while kard is busy" 1 forwarding
+
+reset_and_pause_kard
+lab reload n1 network
+lab exec n1 sh -c "echo 0 >$setting"
+resume_kard
+until_is "kar borrows what has been turned off since" 86 forwarding
+sleep 2
+check "and that reload does not turn it on" "$(forwarding)" 86
 
 for line in "ip-forward off" "post-up echo 0 >$setting"; do
     lab exec n1 sed -i "/ip-forward/d; s|^\tbridge-ports eth0|&\n\t$line|" /etc/network/interfaces

@@ -30,6 +30,7 @@ struct forwarding_reload {
     struct map restored; /* a set of names */
     unsigned polls_left; /* 0: no reload has been seen */
     time_ms poll_at;     /* 0: no bridge is watched */
+    time_ms started;     /* the last run of the manager */
 };
 
 bool converge_is_proxmox_bridge(
@@ -64,9 +65,15 @@ static struct bridge *bridge_of(struct agent *a, const struct netstate *s, const
     return b;
 }
 
-static bool is_reloading(const struct agent *a)
+/* A reload may begin and end between two polls. */
+static void notice_reload(struct agent *a)
 {
-    return a->opt.host->manager_is_running(a->opt.host->ctx);
+    struct forwarding_reload *r = a->forwarding_reload;
+    const struct host *h = a->opt.host;
+    const time_ms started = h->manager_started(h->ctx);
+    if ((r->poll_at && started != r->started) || h->manager_is_running(h->ctx))
+        r->polls_left = QUIET_POLLS + 1;
+    r->started = started;
 }
 
 static bool stanza_stops_forwarding(const struct agent *a, const struct bridge *b)
@@ -82,8 +89,9 @@ static void on_kernel(struct agent *a, const struct delta *d)
 {
     struct forwarding_reload *r = a->forwarding_reload;
     bool is_watching = false;
-    if (!d->all || !a->opt.host->files || !a->opt.host->manager_is_running)
+    if (!d->all || !a->opt.host->files || !a->opt.host->manager_started)
         return;
+    notice_reload(a);
     for (const struct netif *l = d->actual->links.v; l < VEC_END(&d->actual->links); l++) {
         if (l->kind != LINK_BRIDGE || l->ours)
             continue;
@@ -93,13 +101,14 @@ static void on_kernel(struct agent *a, const struct delta *d)
                                        : map_get_str(&r->bridges, l->name);
         if (!b || !b->is_proxmox)
             continue;
-        b->was_reset |= !f && (r->polls_left > 0 || is_reloading(a));
+        b->was_reset |= !f && r->polls_left > 0;
         b->is_borrowed = is_borrowed;
         is_watching |= is_borrowed || b->was_reset;
         if (!is_borrowed && map_remove(&r->restored, l->name, strlen(l->name)))
             converge_invalidate(a, FULL_HOST);
     }
     r->poll_at = !is_watching ? 0 : r->poll_at ? r->poll_at : agent_now(a);
+    r->polls_left = is_watching ? r->polls_left : 0;
 }
 
 static time_ms deadline(const struct agent *a)
@@ -114,8 +123,7 @@ static bool work(struct agent *a)
     if (deadline(a) > agent_now(a))
         return false;
     r->poll_at = agent_now(a) + POLL_MS;
-    if (is_reloading(a))
-        r->polls_left = QUIET_POLLS + 1;
+    notice_reload(a);
     if (r->polls_left == 0 || --r->polls_left > 0)
         return false;
     for (size_t i = 0; map_each(&r->bridges, &i, NULL, NULL, (void **)&b);) {
