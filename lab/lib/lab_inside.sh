@@ -409,7 +409,7 @@ cmd_guest() { # node, port, addresses
 
 # A guest that is attached again gets a new interface.
 cmd_plug() { # node, ID, bridge, addresses
-    local guest=ct$2 mtu
+    local guest=ct$2 mtu mac
     want_profile "$1"
     [[ $2 =~ ^[1-9][0-9]{2,5}$ ]] || die "$2 is no ID of a guest" "choose a number from 100"
     mtu=$(ip -n "$1" -o link show dev "$3") || die "$1 has no bridge $3"
@@ -419,8 +419,9 @@ cmd_plug() { # node, ID, bridge, addresses
     else
         ip netns add "$guest" && place_keep "$guest" "$1" || exit
     fi
-    ip -n "$1" link add "veth$2i0" type veth peer name eth0 mtu "$mtu" netns "$guest" \
-        address "bc:24:11$(printf :%02x $(($2 >> 16)) $(($2 >> 8 & 255)) $(($2 & 255)))" &&
+    printf -v mac :%02x 0x24 0x11 $(($2 >> 16)) $(($2 >> 8 & 255)) $(($2 & 255))
+    # A bridge takes the lowest address of its ports, and the host's neighbours would keep the former one.
+    ip -n "$1" link add "veth$2i0" address "fe$mac" type veth peer name eth0 mtu "$mtu" netns "$guest" address "bc$mac" &&
         on_host "$1" plug "veth$2i0" "$3" || exit
     guest_configure "$1" "$guest" "${@:4}"
 }

@@ -71,7 +71,7 @@ admit() {
 
 # With the NIC's option Firewall, as the GUI sets it. Only the firewall with iptables needs a bridge.
 plug() { # vethIDiN or tapIDiN, bridge
-    local nic=${1#"${1%%[0-9]*}"} mtu
+    local nic=${1#"${1%%[0-9]*}"} mtu mac
     read -r mtu <"/sys/class/net/$2/mtu"
     if [ -e /etc/pve/local/nftables ]; then
         ip link set "$1" up mtu "$mtu" master "$2"
@@ -79,7 +79,9 @@ plug() { # vethIDiN or tapIDiN, bridge
     fi
     [ ! -e "/sys/class/net/fwbr$nic" ] || ip -batch - <<<"link delete fwln$nic"$'\n'"link delete fwbr$nic"
     ip link add "fwbr$nic" type bridge
-    ip link add "fwln$nic" mtu "$mtu" type veth peer name "fwpr${nic/i/p}" mtu "$mtu"
+    # Proxmox VE's build of ifupdown2 keeps a bridge's address. Debian's would follow a port with a lower one.
+    read -r mac <"/sys/class/net/$1/address"
+    ip link add "fwln$nic" mtu "$mtu" type veth peer name "fwpr${nic/i/p}" mtu "$mtu" address "fe:ff${mac#??:??}"
     sysctl -qw net.ipv6.conf.{"$1","fwbr$nic","fwln$nic","fwpr${nic/i/p}"}.disable_ipv6=1
     ip -batch - <<END
 link set fwbr$nic up
