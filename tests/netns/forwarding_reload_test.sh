@@ -2,7 +2,7 @@
 # ifupdown2 leaves forwarding as it is where kar has borrowed it. After a reload, a bridge of Proxmox VE must
 # have what it would have without kar.
 #
-# test: netns 25s 40%
+# test: netns 30s 40%
 # needs: br_netfilter
 # packages: ifupdown2 bridge-utils ipset wireguard-go
 here=$(dirname "$0")
@@ -19,8 +19,13 @@ reset() {
 
 hosts_make proxmox
 lab boot && lab join || exit 1
+lab exec n1 sed -i "s|^iface lo .*|&\n\tpost-up echo 0 >$setting; sleep 1|" /etc/network/interfaces
+lab exec n1 /usr/bin/python3 /usr/sbin/ifup lo
+lab exec n1 sed -i /post-up/d /etc/network/interfaces
 quietly lab exec n1 karctl switch create guests --nat
-reset
+until_is "kar borrows the setting" 86 forwarding
+sleep 2
+check "an earlier run of ifupdown2 does not turn it on for the host" "$(forwarding)" 86
 lab reload n1 network
 until_is "a reload turns it on for the host" 1 forwarding
 
