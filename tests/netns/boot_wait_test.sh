@@ -37,8 +37,15 @@ reboot() { # boot_wait_s
 }
 master_of() { ip -j link show dev "$1" | gojq -r '.[0].master // "none"'; }
 state_of() { karctl "$1" show "$2" -o json | gojq -r .status.n1.state; }
-reaches() { ping -c 1 -W 1 -I "$1" "${2:-198.51.100.1}" >/dev/null 2>&1 || echo "no answer over $1"; }
-configure() { ip link set "$1" up && ip address add 192.0.2.3/24 dev "$1" && ip route add default via 192.0.2.1 dev "$1"; }
+reaches() { # interface, address. Bound to the interface, ping would need no route.
+    local address=${2:-198.51.100.1}
+    lacks " dev $1 " ip route get "$address"
+    ping -c 1 -W 1 "$address" >/dev/null 2>&1 || echo "no answer over $1"
+}
+configure() { # interface, seconds between its address and its route
+    ip link set "$1" up && ip address add 192.0.2.3/24 dev "$1" && sleep "${2:-0}" &&
+        ip route add default via 192.0.2.1 dev "$1"
+}
 is_active() { until_none "$1" lacks active state_of switch "$2"; }
 
 configure eth1
@@ -73,8 +80,8 @@ is_active "the wait is bounded" vmbr0
 check_has "which is logged" "$(cat "$LAB_DIR/kard.log")" "stopped waiting for eth1: an IPv4 address is still missing"
 reboot 600
 is_active "a manager that configures nothing delays one boot only" vmbr0
-configure eth1
-patience=30 until_none "a late manager's address still moves" reaches vmbr0
+check_none "a late manager can add its route" configure eth1 1
+patience=30 until_none "which moves with its address" reaches vmbr0
 
 # --- the DHCP server and the router are down at boot ---------------------------------------------
 karctl port delete guest0 --yes >/dev/null
@@ -103,15 +110,14 @@ patience=30 until_none "with the manager's client identifier" lacks ff:01:02:03:
 until_none "and an IPv6 address when the router is" lacks 2001:db8: ip -6 address show dev vmbr0
 patience=30 until_none "which works" reaches vmbr0 2001:db8::1
 kill $server
-ip -batch - <<'IP'
-address add 192.0.2.70/24 dev eth1 valid_lft 3600 preferred_lft 3600
-route add default via 192.0.2.1 dev eth1 onlink
-IP
+ip address add 192.0.2.70/24 dev eth1 valid_lft 3600 preferred_lft 3600
+sleep 1
+check_none "a late client of the manager can add its route" ip route add default via 192.0.2.1 dev eth1
 ipv4_addresses() { ip -j -4 address | gojq -c '[.[] | "\(.ifname) \(.addr_info[].local)" | select(test(" 192"))]'; }
-patience=30 until_none "a late lease of the manager's client replaces kar's" lacks '["vmbr0 192.0.2.70"]' ipv4_addresses
+patience=30 until_none "its lease replaces kar's" lacks '["vmbr0 192.0.2.70"]' ipv4_addresses
 until_none "with its gateway" reaches vmbr0
-karctl switch delete vmbr0 --yes >/dev/null 2>&1
-check "the switch can be deleted" $? 0
+deleted=$(karctl switch delete vmbr0 --yes 2>&1) && deleted=""
+check "the switch can be deleted" "$deleted" ""
 
 # --- an adopted bridge ---------------------------------------------------------------------------
 ifup() { ip link add br0 type bridge && ip link set eth1 master br0 up && configure br0; }

@@ -243,7 +243,7 @@ static void boot_rest(struct agent *a)
 static bool renders_differently(const struct bootwait *x, const struct bootwait *y)
 {
     bool fallback = x->fallback[0] || x->fallback[1];
-    return x->waiting != y->waiting || x->fallback[0] != y->fallback[0] ||
+    return x->waiting != y->waiting || x->late != y->late || x->fallback[0] != y->fallback[0] ||
            x->fallback[1] != y->fallback[1] || (fallback && strcmp(x->carrier, y->carrier) != 0) ||
            (x->waiting && bootwait_missing(x) != bootwait_missing(y));
 }
@@ -290,7 +290,7 @@ bool boot_is_waiting(const struct agent *a)
 {
     const struct bootwaits *all = &a->boot->waits;
     for (size_t i = 0; i < all->n; i++)
-        if (all->v[i].waiting)
+        if (all->v[i].waiting || all->v[i].late)
             return true;
     return false;
 }
@@ -349,7 +349,9 @@ static bool boot_work(struct agent *a)
     for (size_t i = 0; i < g->waits.n; i++) {
         if (bootwait_deadline(&g->waits.v[i]) > agent_now(a) || is_postponed(a, &m, &g->waits.v[i]))
             continue;
-        end(a, &m, &g->waits.v[i]);
+        if (g->waits.v[i].waiting)
+            end(a, &m, &g->waits.v[i]);
+        g->waits.v[i].late = false;
         converge_invalidate(a, FULL_BOOT);
     }
     host_files_done(&m.files);

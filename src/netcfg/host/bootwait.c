@@ -25,6 +25,12 @@ struct bootwait *bootwaits_find(const struct bootwaits *l, const char *name)
     return NULL;
 }
 
+bool bootwaits_is_late(const struct bootwaits *l, const char *name)
+{
+    const struct bootwait *w = bootwaits_find(l, name);
+    return w != NULL && w->late;
+}
+
 /* On an adopted interface the manager's own client still hears the server. */
 bool bootwaits_need_lease(const struct bootwaits *l, const char *link)
 {
@@ -144,14 +150,23 @@ static bool has_address(const struct bootwait_config *c)
     return c->addresses[0] + c->addresses[1] > 0;
 }
 
+/* A manager adds routes after their address, and the kernel needs the address on that interface. */
+static bool got_first_address(const struct bootwait_config *before,
+    const struct bootwait_config *after, const struct bootwait_config *away)
+{
+    for (int f = 0; f < 2; f++)
+        if (after->addresses[f] > 0 && before->addresses[f] == 0 && away->addresses[f] == 0)
+            return true;
+    return false;
+}
+
 /* Outside a wait the record only grows: a manager that stops at shutdown must not erase it. */
 bool bootwait_observe(
     struct bootwait *w, const struct netstate *actual, const struct hostrows *moved, time_ms now)
 {
     const struct netif *l = netstate_link(actual, w->name);
-    struct bootwait_config before = w->seen, after = {0};
+    struct bootwait_config before = w->seen, after = {0}, away = config_moved(moved, w->name);
     if (l != NULL) {
-        struct bootwait_config away = config_moved(moved, w->name);
         after = config_on(actual, l);
         config_widen(&after, &away);
     }
@@ -160,9 +175,14 @@ bool bootwait_observe(
     w->seen = after;
     if (!config_covers(&after, &before) || !config_covers(&before, &after))
         w->changed = now;
-    if (w->waiting && !w->adopted && strcmp(w->carrier, w->name) != 0)
+    bool is_attached = !w->adopted && strcmp(w->carrier, w->name) != 0;
+    if (is_attached && w->waiting) {
         w->until = now; /* attached already: the manager cannot work on it any more */
-    if (w->waiting)
+    } else if (is_attached && got_first_address(&before, &after, &away)) {
+        w->late = true;
+        w->until = now + BOOTWAIT_LINGER_MS;
+    }
+    if (w->waiting || w->late)
         return false;
     config_widen(&w->expected, &after);
     w->fallback[0] &= after.addresses[0] == 0;
@@ -187,11 +207,16 @@ const char *bootwait_missing(const struct bootwait *w)
     return w->seen.up ? NULL : "the link state UP";
 }
 
+static bool lacks_gateway(const struct bootwait_config *c)
+{
+    return (c->addresses[0] > 0 && !c->gateway[0]) || (c->addresses[1] > 0 && !c->gateway[1]);
+}
+
 time_ms bootwait_deadline(const struct bootwait *w)
 {
-    if (!w->waiting)
+    if (!w->waiting && !w->late)
         return TIME_NEVER;
-    if (bootwait_missing(w) != NULL)
+    if (w->late ? lacks_gateway(&w->seen) : bootwait_missing(w) != NULL)
         return w->until;
     bool complete = config_covers(&w->seen, &w->expected);
     time_ms settled = w->changed + (complete ? BOOTWAIT_SETTLE_MS : BOOTWAIT_LINGER_MS);

@@ -36,6 +36,7 @@ struct bootwait {
     /* not stored */
     struct bootwait_config seen;
     bool exists;
+    bool late; /* the manager configures it after it was attached: nothing moves from it yet */
     char carrier[IFNAME_BYTES]; /* the switch or bond of kar's that it is in, else its own name */
     time_ms changed, recheck, until;
 };
@@ -47,6 +48,7 @@ struct bootwaits {
 
 void bootwaits_done(struct bootwaits *l);
 struct bootwait *bootwaits_find(const struct bootwaits *l, const char *name); /* l may be NULL */
+bool bootwaits_is_late(const struct bootwaits *l, const char *name);
 /* Whether kar runs a DHCP client on this switch or bond in place of the manager's. */
 bool bootwaits_need_lease(const struct bootwaits *l, const char *link);
 
@@ -57,7 +59,7 @@ void bootwait_reset(struct bootwait *w);
  * whether an adopted interface was just deleted, set down or left without an address. */
 bool bootwait_observe(
     struct bootwait *w, const struct netstate *actual, const struct hostrows *moved, time_ms now);
-/* When the wait ends unless the interface changes; TIME_NEVER if it is not waiting. */
+/* When the wait ends unless the interface changes; TIME_NEVER: neither waiting nor late. */
 time_ms bootwait_deadline(const struct bootwait *w);
 /* The deadline has come, but the manager reports that it has not finished. false: the wait ends
  * anyway, as the manager may be waiting for something that the host has never had. */

@@ -103,7 +103,7 @@ static bool leaves(const struct renderer *r, const char *link)
 {
     const struct uplink *u = render_uplink(r, link);
     return u != NULL && !u->is_managers && strcmp(render_ip_link(r, link), link) != 0 &&
-           is_home(r, link);
+           is_home(r, link) && !bootwaits_is_late(r->host->bootwaits, link);
 }
 
 /* --- rows of one type ------------------------------------------------------ */

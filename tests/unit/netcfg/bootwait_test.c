@@ -86,6 +86,27 @@ static void falls_back_only_for_a_managed_lease(void **state)
     assert_false(w.fallback[0]);
 }
 
+static void a_late_manager_gets_time_for_its_routes(void **state)
+{
+#define ATTACHED "link lan bridge ours=A up=1\nlink eth0 nic up=1 mtu=1500 master=lan\n"
+    (void)state;
+    struct bootwait w = rebooted(NICS LEASE GATEWAY);
+    observe(&w, NICS, 100);
+    bootwait_end(&w, "ifupdown");
+    observe(&w, ATTACHED, LIMIT);
+    assert_int_equal(bootwait_deadline(&w), TIME_NEVER);
+
+    observe(&w, ATTACHED LEASE, LIMIT + 100);
+    assert_true(w.late && w.fallback[0]);
+    assert_int_equal(bootwait_deadline(&w), LIMIT + 100 + BOOTWAIT_LINGER_MS);
+    observe(&w, ATTACHED LEASE GATEWAY, LIMIT + 200);
+    assert_int_equal(bootwait_deadline(&w), LIMIT + 200 + BOOTWAIT_SETTLE_MS);
+
+    w.late = false;
+    observe(&w, ATTACHED LEASE GATEWAY, LIMIT + 200 + BOOTWAIT_SETTLE_MS);
+    assert_false(w.late || w.fallback[0]);
+}
+
 static const char *master_of(const struct world *w, const char *name)
 {
     return netif_name(netstate_link(&w->actual, name), NA_MASTER);
@@ -123,6 +144,7 @@ int main(void)
         cmocka_unit_test(ends_when_all_is_back),
         cmocka_unit_test(a_busy_manager_gets_a_bounded_delay),
         cmocka_unit_test(falls_back_only_for_a_managed_lease),
+        cmocka_unit_test(a_late_manager_gets_time_for_its_routes),
         cmocka_unit_test(the_members_of_a_bond_wait_together),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
