@@ -112,12 +112,13 @@ patience=30 until_none "which works" reaches vmbr0 2001:db8::1
 kill $server
 ip address add 192.0.2.70/24 dev eth1 valid_lft 3600 preferred_lft 3600
 sleep 1
+check_has "status waits while the address is on the uplink" "$(karctl status)" "seen from n1: waiting"
 check_none "a late client of the manager can add its route" ip route add default via 192.0.2.1 dev eth1
 ipv4_addresses() { ip -j -4 address | gojq -c '[.[] | "\(.ifname) \(.addr_info[].local)" | select(test(" 192"))]'; }
 patience=30 until_none "its lease replaces kar's" lacks '["vmbr0 192.0.2.70"]' ipv4_addresses
 until_none "with its gateway" reaches vmbr0
-deleted=$(karctl switch delete vmbr0 --yes 2>&1) && deleted=""
-check "the switch can be deleted" "$deleted" ""
+karctl switch delete vmbr0 --yes
+check "the switch can be deleted" $? 0
 
 # --- an adopted bridge ---------------------------------------------------------------------------
 ifup() { ip link add br0 type bridge && ip link set eth1 master br0 up && configure br0; }
