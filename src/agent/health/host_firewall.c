@@ -1,5 +1,6 @@
 /* host_firewall.c: detects a host firewall that drops the packets of kar's switches, as it does
- * after Docker has started. The evidence is the guests' own traffic (kernel/bridge_firewall.h). */
+ * after Docker has started. The evidence is the guests' own traffic (kernel/bridge_firewall.h), or
+ * while they are silent, a rule that certainly drops it. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -7,6 +8,7 @@
 #include "agent/health/host_rules.h"
 #include "agent/status/health.h"
 #include "base/mem.h"
+#include "base/name.h"
 #include "intent/kinds/guest_network.h"
 #include "netcfg/foreign/remedy.h"
 #include "netcfg/foreign/router_services.h"
@@ -35,8 +37,8 @@ struct flow_key {
 
 struct flow { /* the packets of one IP family on one switch */
     struct flow_key key;
-    object_id owner;
-    uint64_t entered, passed;         /* the counters at the last measurement */
+    object_id owner;          /* zero: the bridge is not kar's, or these packets were routed */
+    uint64_t entered, passed; /* the counters at the last measurement */
     uint64_t entered_now, passed_now; /* and at this one */
     uint64_t lead;                    /* packets that only `passed` has counted so far */
     uint64_t dropped;                 /* since a packet last passed */
@@ -44,6 +46,8 @@ struct flow { /* the packets of one IP family on one switch */
     time_ms first_drop, last_drop;
     time_ms partial_at; /* when some packets were dropped and others passed; 0: not lately */
     bool has_passed;    /* under the present rules */
+    bool joins_ports;   /* two or more, at this measurement */
+    bool is_judged;     /* by the present rules alone */
     bool blocked;
 };
 
@@ -64,23 +68,43 @@ static void host_firewall_done(struct agent *a)
 
 /* --- measuring -------------------------------------------------------------------------------- */
 
-/* NULL: the bridge is not kar's, or its packets of that family were routed. */
-static struct flow *flow_of(struct agent *a, const struct bridged_count *c)
+/* The counters outlast a switch, so the next one of that name starts from their values. */
+static struct flow *flow_of(struct agent *a, const char *name, uint8_t family)
 {
     struct host_firewall *w = a->host_firewall;
-    const struct netif *bridge = netstate_link(converge_desired(a), c->bridge);
-    struct flow_key key = {.family = c->family};
-    if (!bridge || !bridge->ours || !w->last.filters[c->family == 6])
-        return NULL;
-    memcpy(key.bridge, c->bridge, sizeof(key.bridge));
+    const struct netif *bridge = netstate_link(converge_desired(a), name);
+    const bool is_watched = bridge && bridge->ours && w->last.filters[family == 6];
+    const object_id owner = is_watched ? bridge->owner : (object_id){{0}};
+    struct flow_key key = {.family = family};
+    ifname_copy(key.bridge, name);
     struct flow *f = map_get(&w->flows, &key, sizeof(key));
     if (!f) {
         f = MEM_NEW(struct flow);
         f->key = key;
         map_set(&w->flows, &key, sizeof(key), f);
     }
-    f->owner = bridge->owner;
+    if (!ID_EQ(&f->owner, &owner)) {
+        if (f->blocked)
+            health_changed(a);
+        *f = (struct flow){key, owner, f->entered, f->passed};
+    }
     return f;
+}
+
+static void note_bridges_with_ports(struct agent *a)
+{
+    const struct netstate *s = converge_last_actual(a);
+    const bool *filters = a->host_firewall->last.filters;
+    struct map with_one = {0};
+    for (size_t i = 0; s && (filters[0] || filters[1]) && i < s->links.n; i++) {
+        const struct netif *bridge = netstate_link(s, netif_name(&s->links.v[i], NA_MASTER));
+        if (!s->links.v[i].carrier || !bridge || bridge->kind != LINK_BRIDGE || !bridge->ours)
+            continue;
+        for (uint8_t family = 4; family <= 6 && map_get_str(&with_one, bridge->name); family += 2)
+            flow_of(a, bridge->name, family)->joins_ports = true;
+        map_set_str(&with_one, bridge->name, a);
+    }
+    map_done(&with_one);
 }
 
 /* A counter restarts from zero when it has expired or was installed again. */
@@ -114,6 +138,15 @@ static size_t count_suspects(
     return n;
 }
 
+/* Whether the guests are silent, but a rule certainly drops what they would send. */
+static bool would_drop(const struct agent *a, struct flow *f)
+{
+    if (f->is_judged || !f->joins_ports || f->dropped > 0)
+        return false;
+    f->is_judged = true;
+    return count_suspects(a, host_rules_site(a, NULL).rules, f) == NO_DOUBT;
+}
+
 static void flow_update(const struct agent *a, struct flow *f, time_ms now)
 {
     const struct host_firewall *w = a->host_firewall;
@@ -128,6 +161,9 @@ static void flow_update(const struct agent *a, struct flow *f, time_ms now)
     }
     if (!w->measured) /* the counters are from before a crash, of unknown age */
         entered = passed = 0;
+    f->is_judged &= w->rules_read != now;
+    if (entered == 0 && passed == 0 && would_drop(a, f))
+        entered = BLOCKED_PACKETS;
     if (passed == 0 && (f->dropped > 0 ? new_rules : entered > 0))
         f->suspects = count_suspects(a, host_rules_site(a, NULL).rules, f);
     if (passed > 0) {
@@ -141,7 +177,7 @@ static void flow_update(const struct agent *a, struct flow *f, time_ms now)
         /* In the interval of a repair, the old rules may have dropped all of these. */
         size_t before = w->rules_read == now ? count_suspects(a, host_rules_previous(a), f) : 0;
         f->blamed = before > f->suspects ? before : f->suspects;
-    } else if (f->suspects == NO_DOUBT && w->last.filters[f->key.family == 6]) {
+    } else if (f->suspects == NO_DOUBT) {
         f->last_drop = now; /* the guests are silent, but the rule would drop their packets */
     } else if (now - f->last_drop > FORGET_MS ||
                (f->suspects == 0 && f->blamed == 0 && w->rules_changed >= f->last_drop &&
@@ -152,19 +188,8 @@ static void flow_update(const struct agent *a, struct flow *f, time_ms now)
         f->partial_at = 0;
     bool enough = f->dropped >= BLOCKED_PACKETS || (f->dropped > 0 && !f->has_passed);
     bool is_repaired = f->suspects < f->blamed; /* a reload may bring the rule back */
-    f->blocked = f->dropped > 0 && !is_repaired &&
-                 (f->blocked || (enough && now - f->first_drop >= BLOCKED_MS));
-    f->entered = f->entered_now;
-    f->passed = f->passed_now;
-    f->entered_now = f->passed_now = 0;
-}
-
-/* Whether the fault of a flow outlasts its counters. */
-static bool is_still_blocked(const struct agent *a, const struct flow *f)
-{
-    return f->dropped > 0 && f->blamed == NO_DOUBT &&
-           a->host_firewall->last.filters[f->key.family == 6] &&
-           netstate_link(converge_desired(a), f->key.bridge) != NULL;
+    bool has_lasted = !w->measured || now - f->first_drop >= BLOCKED_MS;
+    f->blocked = f->dropped > 0 && !is_repaired && (f->blocked || (enough && has_lasted));
 }
 
 /* Returns whether the state of a switch, or its fix, may have changed. */
@@ -173,19 +198,20 @@ static bool flows_update(struct agent *a, const struct bridge_firewall *m, time_
     struct host_firewall *w = a->host_firewall;
     struct flow *f;
     bool news = false;
-    void *p;
-    for (size_t i = 0; i < m->entered.n; i++)
-        if ((f = flow_of(a, &m->entered.v[i])))
-            f->entered_now = m->entered.v[i].packets;
-    for (size_t i = 0; i < m->passed.n; i++)
-        if ((f = flow_of(a, &m->passed.v[i])))
-            f->passed_now = m->passed.v[i].packets;
-    for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, &p);) {
-        f = p;
-        bool was = f->blocked, has_expired = f->entered_now == 0 && f->passed_now == 0;
-        flow_update(a, f, now);
-        const bool gone = has_expired && !is_still_blocked(a, f);
+    for (const struct bridged_count *c = m->entered.v; c < VEC_END(&m->entered); c++)
+        flow_of(a, c->bridge, c->family)->entered_now = c->packets;
+    for (const struct bridged_count *c = m->passed.v; c < VEC_END(&m->passed); c++)
+        flow_of(a, c->bridge, c->family)->passed_now = c->packets;
+    note_bridges_with_ports(a);
+    for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, (void **)&f);) {
+        const bool was = f->blocked, gone = !f->entered_now && !f->passed_now && !f->joins_ports;
+        if (!ID_IS_ZERO(&f->owner))
+            flow_update(a, f, now);
         news |= was != f->blocked || (was && (gone || w->rules_changed == now));
+        f->entered = f->entered_now;
+        f->passed = f->passed_now;
+        f->entered_now = f->passed_now = 0;
+        f->joins_ports = false;
         if (gone)
             free(map_remove(&w->flows, &f->key, sizeof(f->key)));
     }

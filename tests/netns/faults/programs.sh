@@ -40,11 +40,11 @@ firewall_rows() {
         offer="iptables-legacy -A FORWARD -i red -o red -j ACCEPT" \
         teardown="on n2 iptables-legacy -P FORWARD ACCEPT"
 
-    # A rule drops, not the policy, and only IPv6. kard is restarted meanwhile.
+    # A rule drops, not the policy, and only IPv6. kard is restarted meanwhile, and the guests are silent.
     for i in 1 2; do ip -n l$i address add fd00:2::$i/64 dev eth0 nodad; done
     fault firewall_nftables packets="l1 fd00:2::2" why=l2 \
         inject='on n2 nft "table inet host { chain pass { type filter hook forward priority 0; meta nfproto ipv6 drop; }; }" &&
-            node_kill 2 && node_start 2 && node_ready 2 && { on l1 ping -q -c 100 -i 0.2 fd00:2::2 & }' \
+            node_kill 2 && node_start 2 && node_ready 2' \
         cause="the firewall of n2 drops the IPv6 packets bridged by lan" \
         metric='^kar_object_not_active.*"lan"' alert=KarObjectDown \
         offer="nft insert rule inet host pass 'iifname \"lan\" oifname \"lan\" accept'"

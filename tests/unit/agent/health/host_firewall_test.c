@@ -85,12 +85,25 @@ static void expect_fix(void)
         "reboot, also write each rule into the definition of table inet filter");
 }
 
+static void add_guests(void)
+{
+    does(0, "change.apply",
+        "{'yes':true,'docs':[{'kind':'port','name':'a','nodes':'n1','spec':{'switch':'lan',"
+        "'type':'veth'}},{'kind':'port','name':'b','nodes':'n1','spec':{'switch':'lan',"
+        "'type':'veth'}}]}");
+}
+
+static void create_switch(void)
+{
+    does(0, "change.apply", "{'yes':true,'docs':[{'kind':'switch','name':'lan','nodes':'n1'}]}");
+}
+
 static int open_switch(void **state)
 {
     static struct kernel_ops ops;
     int r = open_cluster(state);
     struct kernel *kernel = c.node[0].t.agent->kernel;
-    does(0, "change.apply", "{'yes':true,'docs':[{'kind':'switch','name':'lan','nodes':'n1'}]}");
+    create_switch();
     ops = *kernel->ops;
     ops.firewall = read_counters;
     ops.foreign_rules = read_rules;
@@ -178,6 +191,7 @@ static void test_a_change_of_the_rules_clears_drops_that_none_explains(void **st
 static void test_silence_clears_only_drops_that_no_rule_certainly_explains(void **state)
 {
     (void)state;
+    add_guests();
     change_rules(TRUTH_MAYBE);
     count(5, 0);
     expect_state("no-connectivity");
@@ -195,6 +209,35 @@ static void test_silence_clears_only_drops_that_no_rule_certainly_explains(void 
     expect_state("no-connectivity");
     change_rules(TRUTH_NO);
     expect_state("active");
+}
+
+static void test_a_rule_that_certainly_drops_needs_guests_but_no_packet(void **state)
+{
+    (void)state;
+    change_rules(TRUTH_YES);
+    expect_state("active");
+    add_guests();
+    expect_state("no-connectivity");
+    expect_fix();
+    change_rules(TRUTH_NO);
+    expect_state("active");
+    change_rules(TRUTH_MAYBE);
+    expect_state("active");
+}
+
+static void test_a_new_switch_does_not_inherit_the_drops_of_its_name(void **state)
+{
+    (void)state;
+    change_rules(TRUTH_MAYBE);
+    for (time_ms pause = 0; pause <= 5000; pause += 5000) {
+        count(5, 0);
+        expect_state("no-connectivity");
+        does(0, "change.apply",
+            "{'yes':true,'docs':[{'op':'delete','kind':'switch','name':'lan'}]}");
+        pass(pause);
+        create_switch();
+        expect_state("active");
+    }
 }
 
 static void test_drops_count_while_the_rules_keep_changing(void **state)
@@ -218,6 +261,8 @@ int main(void)
         TEST(test_the_first_drops_count_and_outlast_other_changes_of_the_rules),
         TEST(test_a_change_of_the_rules_clears_drops_that_none_explains),
         TEST(test_silence_clears_only_drops_that_no_rule_certainly_explains),
+        TEST(test_a_rule_that_certainly_drops_needs_guests_but_no_packet),
+        TEST(test_a_new_switch_does_not_inherit_the_drops_of_its_name),
         TEST(test_drops_count_while_the_rules_keep_changing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
