@@ -83,8 +83,20 @@ is_active "a manager that configures nothing delays one boot only" vmbr0
 check_none "a late manager can add its route" configure eth1 1
 patience=30 until_none "which moves with its address" reaches vmbr0
 
-# --- the DHCP server and the router are down at boot ---------------------------------------------
+reboot 3
+sleep 2
+ip link set eth1 up && ip address add 192.0.2.3/24 dev eth1 && sleep 2
+check_none "so can one that begins just before the wait would end" ip route add default via 192.0.2.1 dev eth1
+until_none "that route moves, too" reaches vmbr0
+
 karctl port delete guest0 --yes >/dev/null
+karctl switch delete vmbr0 --yes >/dev/null 2>&1
+ip address flush dev eth1 scope global
+karctl switch create vmbr0 --uplink eth1 --yes >/dev/null 2>&1
+check_none "so can the manager of an uplink that has never had an address" configure eth1 1
+until_none "and that route moves" reaches vmbr0
+
+# --- the DHCP server and the router are down at boot ---------------------------------------------
 karctl switch delete vmbr0 --yes >/dev/null 2>&1
 ip address flush dev eth1 scope global
 ip link set eth1 up

@@ -215,6 +215,11 @@ static void record_all(struct agent *a, const struct netstate *actual)
     }
     for (size_t i = 0; i < moved->addrs.n; i++)
         record(a, &m, actual, netstate_link(actual, moved->addrs.v[i].home));
+    for (const struct netaddr *x = actual->addrs.v; x < VEC_END(&actual->addrs); x++) {
+        const struct netif *l = netaddr_is_hosts(x) ? netstate_link(actual, x->link) : NULL;
+        if (l != NULL && netif_name(l, NA_MASTER)[0] != '\0' && adopt_may_be_uplink(l))
+            record(a, &m, actual, l); /* its first address, which has not moved yet */
+    }
     host_files_done(&m.files);
     store_if_changed(a);
 }

@@ -171,6 +171,7 @@ bool bootwait_observe(
         config_widen(&after, &away);
     }
     memcpy(w->carrier, l != NULL ? carrier_of(actual, l)->name : w->name, sizeof(w->carrier));
+    const bool was_seen = w->exists;
     w->exists = l != NULL;
     w->seen = after;
     if (!config_covers(&after, &before) || !config_covers(&before, &after))
@@ -181,6 +182,9 @@ bool bootwait_observe(
     } else if (is_attached && got_first_address(&before, &after, &away)) {
         w->late = true;
         w->until = now + BOOTWAIT_LINGER_MS;
+    } else if (was_seen && !w->adopted && got_first_address(&before, &after, &away) &&
+               (!w->waiting || w->until < now + BOOTWAIT_LINGER_MS)) {
+        bootwait_begin(w, now, BOOTWAIT_LINGER_MS);
     }
     if (w->waiting || w->late)
         return false;

@@ -1,7 +1,7 @@
 /* bootwait.h: the interfaces that another network manager configures at boot, and when that
  * manager has finished with each (docs/tasks/boot.md). Pure.
  *
- * These are the uplinks and bond members whose addresses moved, and the adopted interfaces. kar
+ * These are the uplinks and bond members that have had an address, and the adopted interfaces. kar
  * records the configuration of each, and after a reboot waits until the kernel shows it again. */
 #ifndef KAR_NETCFG_BOOTWAIT_H
 #define KAR_NETCFG_BOOTWAIT_H

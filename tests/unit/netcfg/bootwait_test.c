@@ -76,6 +76,7 @@ static void falls_back_only_for_a_managed_lease(void **state)
     assert_true(w.fallback[0] && !w.fallback[1]);
     observe(&w, NICS LEASE, LIMIT + 1);
     assert_false(w.fallback[0]);
+    assert_int_equal(bootwait_deadline(&w), LIMIT + 1 + BOOTWAIT_LINGER_MS);
 
     bootwait_end(&unmanaged, "");
     assert_false(unmanaged.fallback[0]);
