@@ -6,9 +6,7 @@
 #include "agent/converge/converge.h"
 #include "netcfg/nftables/part_zones.h"
 
-/* As long as an open connection stays noted: after an upgrade has emptied the set, it takes that
- * long to list them all again. */
-enum { POLL_MS = 3 * 3600 * 1000 };
+enum { POLL_MS = 3 * 3600 * 1000 }; /* as long as an open connection stays noted */
 
 struct translated_connections {
     time_ms poll_at; /* 0: the tracking is not being kept */

@@ -303,6 +303,23 @@ void nft_driver_keep_parts(struct netstate *s, uint32_t parts)
     s->elements.n = kept;
 }
 
+static void add_listed(struct nft_driver *d, const struct nft_set *set, struct netstate *rows)
+{
+    struct element_counts listed = {0};
+    (void)nft_driver_list_counts(d, set, NULL, &listed);
+    for (size_t i = 0; i < listed.n; i++)
+        VEC_PUSH(&rows->elements, listed.v[i].element);
+    free(listed.v);
+}
+
+static void add_kept_elements(struct nft_driver *d, uint32_t parts, struct netstate *rows)
+{
+    for (enum nft_part_id p = 0; p < PARTS; p++)
+        for (size_t i = 0; parts & 1U << p && i < nft_part(p)->sets_n; i++)
+            if (nft_part(p)->sets[i].flags & NFT_KEPT)
+                add_listed(d, &nft_part(p)->sets[i], rows);
+}
+
 static void install(
     struct nft_driver *d, const struct table_change *c, bool own, struct kop_result *ret)
 {
@@ -315,6 +332,8 @@ static void install(
     const struct ruleset_shape shape = {parts, nft_uses_of(parts, &all)};
     if (nft_socket_tables(d->socket).existing == 0) /* a replacement must leave no gap */
         elements_take_late(&all, &omitted);
+    else
+        add_kept_elements(d, parts, &all);
     load(d, shape, &all, own, false, ret);
     nft_driver_find_omitted(&all, &omitted);
     if (ret->code == 0)
@@ -348,8 +367,8 @@ static int delete_tables(struct nft_driver *d)
     return nft_socket_delete_tables(d->socket);
 }
 
-/* A replacement of the tables resets their counters and dynamic sets, and a packet can slip through
- * it. So the parts that stay are not touched, unless a step fails. */
+/* A replacement of the tables resets their counters and most dynamic sets, and a packet can slip
+ * through it. So the parts that stay are not touched, unless a step fails. */
 static void change_parts(struct nft_driver *d, const struct table_change *c, struct kop_result *ret)
 {
     struct kop_result result = {0};
