@@ -75,15 +75,18 @@ ip -n n1 -batch - <<<"link add lanbr up type bridge
     address add fd00:28::1/64 dev natbr nodad
     link add fwbr7i0 up type bridge
     link add fwln7i0 up master fwbr7i0 type veth peer name fwpr7p0
-    link set fwpr7p0 master lanbr up" || exit 1
+    link set fwpr7p0 master lanbr up
+    link add lanbr.7 link lanbr up type vlan id 7
+    address add fd00:27::1/64 dev lanbr.7 nodad" || exit 1
 guest_on server fwbr7i0 172.29.0 2
 guest_on neighbour lanbr 172.29.0 3
+ip -n server link add eth0.7 link eth0 up type vlan id 7 && ip -n server address add fd00:27::2/64 dev eth0.7 nodad || exit 1
 ip -n server address add fd00:29::2/64 dev eth0 nodad && ip -n plain address add fd00:28::2/64 dev eth0 nodad &&
     ip -n plain route add default via fd00:28::1 || exit 1
 on n1 sh -c 'echo 1 >/proc/sys/net/ipv6/conf/all/forwarding; exec nft -f -' <<<'table inet lan {
-    chain out { type nat hook postrouting priority 100; iifname natbr oifname lanbr masquerade; }
+    chain out { type nat hook postrouting priority 100; iifname natbr oifname { lanbr, lanbr.7 } masquerade; }
     chain in { type nat hook prerouting priority -100; iifname { eth2, lanbr } tcp dport 8080 dnat ip to 172.29.0.2:80
-        iifname { eth2, lanbr } ip daddr 203.0.113.1 tcp dport { 21, 80 } dnat ip to 172.29.0.2; }
+        iifname { eth2, lanbr } ip daddr 203.0.113.1 tcp dport { 21, 80, 1000 } dnat ip to 172.29.0.2; }
     ct helper ftp { type "ftp" protocol tcp; }
     chain helper { type filter hook prerouting priority 0; iifname eth2 tcp dport 21 ct helper set ftp; }
     chain guest { type filter hook forward priority 0; iifname fwbr7i0 ct state invalid drop
@@ -123,12 +126,24 @@ s.settimeout(10)
 s.sendto(bytes(4000), (sys.argv[1], 80))
 print(len(s.recv(9000)))' "$2" 2>&1
 }
+echoed_with_one_id() { # client
+    on "$1" /usr/bin/python3 -BS -c 'import socket, struct
+s, raw = socket.socket(type=socket.SOCK_DGRAM), socket.socket(type=socket.SOCK_RAW, proto=socket.IPPROTO_RAW)
+s.settimeout(10)
+s.connect(server := ("172.29.0.2", 80))
+datagram = struct.pack("!4H", s.getsockname()[1], 80, 2000, 0) + bytes(1992)
+for flags, data in (0x2000, datagram[:1000]), (1000 // 8, datagram[1000:]):
+    raw.sendto(struct.pack("!4H2B6x4s", 0x4500, 0, 1234, flags, 64, 17, socket.inet_aton(server[0])) + data, server)
+print(len(s.recv(9000)))' 2>&1
+}
 server_answers() { # when
     local address
     check_has "$1: a forward" "$(ask far 203.0.113.1 8080)" "server "
     check_has "$1: also from its own bridge" "$(ask neighbour 203.0.113.1 8080)" "server "
     check_has "$1: and to the same port" "$(ask neighbour 203.0.113.1 80)" "server "
     [ -z "${KAR_MAY_UNLOAD:-}" ] || check_has "$1: a connection that a helper expects" "$(passive_transfer)" "server "
+    check "$1: tagged fragments return" "$(echoed plain fd00:27::2)" 4000
+    check "$1: so do fragments with the same ID, with NAT and without" "$(echoed_with_one_id plain) $(echoed_with_one_id n1)" "1992 1992"
     for address in 172.29.0.2 fd00:29::2; do
         check_has "$1: $address answers" "$(ask plain $address 80)" "server "
         check "$1: also a ping" "$(pings plain $address)" yes
@@ -146,22 +161,37 @@ sleep 3 # kard reads the host's rules each second
 must 1 router create red --exit host --yes
 server_answers "with a tenant"
 goes_on "an older connection goes on" old plain server
-opens new tcp plain server fd00:29::2 1000
-goes_on "so does a newer one" new plain server
+opens new6 tcp plain server fd00:29::2 1000
+opens new4 tcp plain server 172.29.0.2 1000
+opens newudp udp plain server 172.29.0.2 1000
+opens forwarded tcp far server 203.0.113.1 1000
+newer_go_on() { # when
+    local flow
+    for flow in new6:plain new4:plain newudp:plain forwarded:far; do
+        goes_on "$1: ${flow%:*} goes on" "${flow%:*}" "${flow#*:}" server
+    done
+}
+upgrade() {
+    node_kill 1 2>/dev/null
+    on n1 nft add chain bridge kar of_another_version
+    node_start 1
+    node_ready 1
+    until_none "an upgrade replaces the tables" eval "on n1 nft list table bridge kar | found of_another_version"
+    until_none "and the node converges" lacks converged node 1 status
+}
+newer_go_on "with a tenant"
+upgrade
+newer_go_on "after an upgrade"
 check_none "a saved ruleset loads" eval "on n1 nft list table bridge kar | unshare -n nft -f -"
 set_mtu() { for link in server:eth0 n1:{v-server,fwln7i0,fwpr7p0,fwbr7i0,lanbr}; do ip -n "${link%:*}" link set "${link#*:}" mtu "$1"; done; }
 set_mtu 9000
 until_is "fragments keep their size in a bridge with a larger MTU" 4000 echoed plain fd00:29::2
 set_mtu 1500
 must 1 router delete red --yes
-goes_on "the newer connection outlasts the tenant" new plain server
+newer_go_on "after the tenant"
 server_answers "after the tenant"
-node_kill 1 2>/dev/null
-on n1 nft add chain bridge kar of_another_version
-node_start 1
-node_ready 1
-until_none "the node is converged meanwhile" lacks converged node 1 status
-check "it also outlasts an upgrade" "$(flows send new plain server "$patience") $(flows send new server plain "$patience")" "yes yes"
+upgrade
+newer_go_on "after an upgrade without a tenant"
 node_kill 1 2>/dev/null
 on n1 nft flush set bridge kar zones_translated # as when the connections have ended
 node_start 1
@@ -253,6 +283,11 @@ if [ -n "${KAR_MAY_UNLOAD:-}" ]; then
     must 1 router create red
     quietly node 1 overlay create web --node n1 --underlay eth1 --router red --subnet 10.1.0.0/24 --yes
     until_none "without nf_conntrack_bridge a router works" lacks converged node 1 status
+    must 1 port create a --switch web --type veth --address 10.1.0.11
+    tenant_guest 1 a 10.1.0.11/24
+    fragments_like_dhcp a 10.1.0.255
+    on a socat -u - UDP4-DATAGRAM:10.1.0.255:68,broadcast <<<x
+    until_none "and keeps only DHCP from its tunnel" lacks "packets 1 " eval "on n1 nft list chain bridge kar router_postrouting | grep DHCP"
     check_has "and an exit names that module" "$(node 1 router set red --exit host --yes 2>&1)" nf_conntrack_bridge
 fi
 lab_end

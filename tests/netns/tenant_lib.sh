@@ -198,6 +198,11 @@ pings() { # namespace, address, further options of ping
 # Each later fragment begins like a redirect or a router advertisement.
 pings_in_fragments() { pings "$1" "$2" -s 4000 -p "$([[ $2 == *:* ]] && echo 86 || echo 05)"; } # namespace, address
 
+# Each later fragment begins like a reply of a DHCP server.
+fragments_like_dhcp() { # namespace, broadcast address
+    printf '\0\x43\0\x44%.0s' {1..1000} | on "$1" socat -u - "UDP4-DATAGRAM:$2:7000,broadcast"
+}
+
 # Prints those targets that answer within a few seconds; all are tried at once. A check that nothing is
 # printed needs another one that shows the same way open.
 answering() { # namespace, ADDRESS or ADDRESS,PORT…
