@@ -285,9 +285,9 @@ if [ -n "${KAR_MAY_UNLOAD:-}" ]; then
     until_none "without nf_conntrack_bridge a router works" lacks converged node 1 status
     must 1 port create a --switch web --type veth --address 10.1.0.11
     tenant_guest 1 a 10.1.0.11/24
+    on n1 nft 'table bridge seen { chain c { type filter hook postrouting priority 1000; oifname "vx-*" ip daddr 10.1.0.255 counter; }; }'
     fragments_like_dhcp a 10.1.0.255
-    on a socat -u - UDP4-DATAGRAM:10.1.0.255:68,broadcast <<<x
-    until_none "and keeps only DHCP from its tunnel" lacks "packets 1 " eval "on n1 nft list chain bridge kar router_postrouting | grep DHCP"
+    until_none "all fragments reach its tunnel" lacks "packets 3 " on n1 nft list table bridge seen
     check_has "and an exit names that module" "$(node 1 router set red --exit host --yes 2>&1)" nf_conntrack_bridge
 fi
 lab_end
