@@ -1,9 +1,10 @@
 /* host_firewall.c: detects a host firewall that drops the packets of kar's switches, as it does
- * after Docker has started. The evidence is the guests' own traffic (kernel/bridge_firewall.h), or
- * while they are silent, a rule that certainly drops it. */
+ * after Docker has started. The evidence is the guests' own traffic (kernel/bridge_firewall.h): the
+ * rules alone do not tell, as tagged frames bypass them. */
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/cluster/record.h"
 #include "agent/converge/converge.h"
 #include "agent/health/host_rules.h"
 #include "agent/status/health.h"
@@ -30,6 +31,8 @@ enum {
 
 #define NO_DOUBT SIZE_MAX
 
+static const char KEY[] = "dropped";
+
 struct flow_key {
     char bridge[IFNAME_BYTES];
     uint8_t family;
@@ -46,8 +49,6 @@ struct flow { /* the packets of one IP family on one switch */
     time_ms first_drop, last_drop;
     time_ms partial_at; /* when some packets were dropped and others passed; 0: not lately */
     bool has_passed;    /* under the present rules */
-    bool joins_ports;   /* two or more, at this measurement */
-    bool is_judged;     /* by the present rules alone */
     bool blocked;
 };
 
@@ -68,43 +69,28 @@ static void host_firewall_done(struct agent *a)
 
 /* --- measuring -------------------------------------------------------------------------------- */
 
-/* The counters outlast a switch, so the next one of that name starts from their values. */
-static struct flow *flow_of(struct agent *a, const char *name, uint8_t family)
+static struct flow *flow_of(struct host_firewall *w, const char *bridge, uint8_t family)
 {
-    struct host_firewall *w = a->host_firewall;
-    const struct netif *bridge = netstate_link(converge_desired(a), name);
-    const bool is_watched = bridge && bridge->ours && w->last.filters[family == 6];
-    const object_id owner = is_watched ? bridge->owner : (object_id){{0}};
     struct flow_key key = {.family = family};
-    ifname_copy(key.bridge, name);
+    ifname_copy(key.bridge, bridge);
     struct flow *f = map_get(&w->flows, &key, sizeof(key));
     if (!f) {
         f = MEM_NEW(struct flow);
         f->key = key;
         map_set(&w->flows, &key, sizeof(key), f);
     }
-    if (!ID_EQ(&f->owner, &owner)) {
-        if (f->blocked)
-            health_changed(a);
-        *f = (struct flow){key, owner, f->entered, f->passed};
-    }
     return f;
 }
 
-static void note_bridges_with_ports(struct agent *a)
+/* The counters outlast a switch, so the next one of that name starts from their values. */
+static void follow_owner(const struct agent *a, struct flow *f)
 {
-    const struct netstate *s = converge_last_actual(a);
-    const bool *filters = a->host_firewall->last.filters;
-    struct map with_one = {0};
-    for (size_t i = 0; s && (filters[0] || filters[1]) && i < s->links.n; i++) {
-        const struct netif *bridge = netstate_link(s, netif_name(&s->links.v[i], NA_MASTER));
-        if (!s->links.v[i].carrier || !bridge || bridge->kind != LINK_BRIDGE || !bridge->ours)
-            continue;
-        for (uint8_t family = 4; family <= 6 && map_get_str(&with_one, bridge->name); family += 2)
-            flow_of(a, bridge->name, family)->joins_ports = true;
-        map_set_str(&with_one, bridge->name, a);
-    }
-    map_done(&with_one);
+    const struct netif *bridge = netstate_link(converge_desired(a), f->key.bridge);
+    const bool is_filtered = a->host_firewall->last.filters[f->key.family == 6];
+    const object_id owner = bridge && bridge->ours && is_filtered ? bridge->owner
+                                                                  : (object_id){{0}};
+    if (!ID_EQ(&f->owner, &owner))
+        *f = (struct flow){f->key, owner, f->entered, f->passed, f->entered_now, f->passed_now};
 }
 
 /* A counter restarts from zero when it has expired or was installed again. */
@@ -138,15 +124,6 @@ static size_t count_suspects(
     return n;
 }
 
-/* Whether the guests are silent, but a rule certainly drops what they would send. */
-static bool would_drop(const struct agent *a, struct flow *f)
-{
-    if (f->is_judged || !f->joins_ports || f->dropped > 0)
-        return false;
-    f->is_judged = true;
-    return count_suspects(a, host_rules_site(a, NULL).rules, f) == NO_DOUBT;
-}
-
 static void flow_update(const struct agent *a, struct flow *f, time_ms now)
 {
     const struct host_firewall *w = a->host_firewall;
@@ -161,9 +138,6 @@ static void flow_update(const struct agent *a, struct flow *f, time_ms now)
     }
     if (!w->measured) /* the counters are from before a crash, of unknown age */
         entered = passed = 0;
-    f->is_judged &= w->rules_read != now;
-    if (entered == 0 && passed == 0 && would_drop(a, f))
-        entered = BLOCKED_PACKETS;
     if (passed == 0 && (f->dropped > 0 ? new_rules : entered > 0))
         f->suspects = count_suspects(a, host_rules_site(a, NULL).rules, f);
     if (passed > 0) {
@@ -188,8 +162,52 @@ static void flow_update(const struct agent *a, struct flow *f, time_ms now)
         f->partial_at = 0;
     bool enough = f->dropped >= BLOCKED_PACKETS || (f->dropped > 0 && !f->has_passed);
     bool is_repaired = f->suspects < f->blamed; /* a reload may bring the rule back */
-    bool has_lasted = !w->measured || now - f->first_drop >= BLOCKED_MS;
-    f->blocked = f->dropped > 0 && !is_repaired && (f->blocked || (enough && has_lasted));
+    f->blocked = f->dropped > 0 && !is_repaired &&
+                 (f->blocked || (enough && now - f->first_drop >= BLOCKED_MS));
+}
+
+/* Whether its drops outlast the counters, and a restart of kard. */
+static bool is_lasting(const struct flow *f)
+{
+    return f->dropped > 0 && f->blamed == NO_DOUBT;
+}
+
+static void store_lasting(struct agent *a)
+{
+    struct store_batch b = {0};
+    struct value *list = value_list();
+    const struct flow *f;
+    for (size_t i = 0; map_each(&a->host_firewall->flows, &i, NULL, NULL, (void **)&f);) {
+        if (!is_lasting(f))
+            continue;
+        struct value *v = value_add(list, value_map());
+        value_set_text(v, "bridge", f->key.bridge);
+        value_set_int(v, "family", f->key.family);
+        value_set_text(v, "owner", ID_TEXT(&f->owner));
+    }
+    meta_put_value(&b, KEY, list);
+    converge_store_note(a, &b);
+}
+
+static int load_lasting(struct agent *a, struct err *e)
+{
+    struct value *list = NULL;
+    const int r = meta_get_value(a->store, KEY, &list, e);
+    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
+        const char *bridge = value_get_text(list->v[i], "bridge");
+        const char *owner = value_get_text(list->v[i], "owner");
+        if (!bridge || !owner)
+            continue;
+        struct flow *f = flow_of(
+            a->host_firewall, bridge, value_get_int(list->v[i], "family", 4) == 6 ? 6 : 4);
+        (void)hex_decode(owner, f->owner.b, sizeof(f->owner.b));
+        f->dropped = BLOCKED_PACKETS;
+        f->suspects = f->blamed = NO_DOUBT;
+        f->last_drop = agent_now(a);
+        f->blocked = true;
+    }
+    value_free(list);
+    return r;
 }
 
 /* Returns whether the state of a switch, or its fix, may have changed. */
@@ -197,24 +215,27 @@ static bool flows_update(struct agent *a, const struct bridge_firewall *m, time_
 {
     struct host_firewall *w = a->host_firewall;
     struct flow *f;
-    bool news = false;
+    bool news = false, has_new_record = false;
     for (const struct bridged_count *c = m->entered.v; c < VEC_END(&m->entered); c++)
-        flow_of(a, c->bridge, c->family)->entered_now = c->packets;
+        flow_of(w, c->bridge, c->family)->entered_now = c->packets;
     for (const struct bridged_count *c = m->passed.v; c < VEC_END(&m->passed); c++)
-        flow_of(a, c->bridge, c->family)->passed_now = c->packets;
-    note_bridges_with_ports(a);
+        flow_of(w, c->bridge, c->family)->passed_now = c->packets;
     for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, (void **)&f);) {
-        const bool was = f->blocked, gone = !f->entered_now && !f->passed_now && !f->joins_ports;
+        const bool was = f->blocked, was_lasting = is_lasting(f);
+        follow_owner(a, f);
         if (!ID_IS_ZERO(&f->owner))
             flow_update(a, f, now);
+        const bool gone = f->entered_now == 0 && f->passed_now == 0 && !is_lasting(f);
         news |= was != f->blocked || (was && (gone || w->rules_changed == now));
+        has_new_record |= was_lasting != is_lasting(f);
         f->entered = f->entered_now;
         f->passed = f->passed_now;
         f->entered_now = f->passed_now = 0;
-        f->joins_ports = false;
         if (gone)
             free(map_remove(&w->flows, &f->key, sizeof(f->key)));
     }
+    if (has_new_record)
+        store_lasting(a);
     return news;
 }
 
@@ -379,6 +400,7 @@ static void host_firewall_checks(const struct agent *a, struct checks *ret)
 
 const struct component host_firewall_component = {
     .state_bytes = sizeof(struct host_firewall),
+    .load = load_lasting,
     .done = host_firewall_done,
     .runs = RUNS_UNTIL_STOP,
     .work = host_firewall_work,

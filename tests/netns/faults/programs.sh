@@ -40,11 +40,11 @@ firewall_rows() {
         offer="iptables-legacy -A FORWARD -i red -o red -j ACCEPT" \
         teardown="on n2 iptables-legacy -P FORWARD ACCEPT"
 
-    # A rule drops, not the policy, and only IPv6. kard is restarted meanwhile, and the guests are silent.
+    # A rule drops, not the policy, and only IPv6. kard is restarted meanwhile.
     for i in 1 2; do ip -n l$i address add fd00:2::$i/64 dev eth0 nodad; done
     fault firewall_nftables packets="l1 fd00:2::2" why=l2 \
         inject='on n2 nft "table inet host { chain pass { type filter hook forward priority 0; meta nfproto ipv6 drop; }; }" &&
-            node_kill 2 && node_start 2 && node_ready 2' \
+            node_kill 2 && node_start 2 && node_ready 2 && { on l1 ping -q -c 100 -i 0.2 fd00:2::2 & }' \
         cause="the firewall of n2 drops the IPv6 packets bridged by lan" \
         metric='^kar_object_not_active.*"lan"' alert=KarObjectDown \
         offer="nft insert rule inet host pass 'iifname \"lan\" oifname \"lan\" accept'"
@@ -56,6 +56,14 @@ firewall_rows() {
         metric='^kar_object_not_active.*"lan"' alert=KarObjectDown \
         offer="ip6tables-legacy -A FORWARD -i lan -o lan -j ACCEPT" \
         teardown="on n2 ip6tables-legacy -P FORWARD ACCEPT"
+
+    on n2 iptables-legacy -P FORWARD DROP
+    blocked_after_ping() { quietly on l1 ping -c 3 -i 0.2 -W 1 10.2.0.2; node 2 switch show lan; }
+    until_none "a policy blocks the switch" lacks "$dropped lan" blocked_after_ping
+    kill "${node_pid[2]}" && wait "${node_pid[2]}" && node_start 2 && node_ready 2 && sleep 3
+    check_has "which a restart remembers while the guests are silent" "$(node 2 switch show lan)" "$dropped lan"
+    on n2 iptables-legacy -P FORWARD ACCEPT
+    until_none "until the policy is lifted" faults_shown
 
     on n2 sysctl -qw net.bridge.bridge-nf-call-iptables=0 net.bridge.bridge-nf-call-ip6tables=0
     until_none "without br_netfilter the counters are removed" counters_of n2

@@ -85,14 +85,6 @@ static void expect_fix(void)
         "reboot, also write each rule into the definition of table inet filter");
 }
 
-static void add_guests(void)
-{
-    does(0, "change.apply",
-        "{'yes':true,'docs':[{'kind':'port','name':'a','nodes':'n1','spec':{'switch':'lan',"
-        "'type':'veth'}},{'kind':'port','name':'b','nodes':'n1','spec':{'switch':'lan',"
-        "'type':'veth'}}]}");
-}
-
 static void create_switch(void)
 {
     does(0, "change.apply", "{'yes':true,'docs':[{'kind':'switch','name':'lan','nodes':'n1'}]}");
@@ -191,7 +183,6 @@ static void test_a_change_of_the_rules_clears_drops_that_none_explains(void **st
 static void test_silence_clears_only_drops_that_no_rule_certainly_explains(void **state)
 {
     (void)state;
-    add_guests();
     change_rules(TRUTH_MAYBE);
     count(5, 0);
     expect_state("no-connectivity");
@@ -208,20 +199,6 @@ static void test_silence_clears_only_drops_that_no_rule_certainly_explains(void 
     change_rules(TRUTH_YES);
     expect_state("no-connectivity");
     change_rules(TRUTH_NO);
-    expect_state("active");
-}
-
-static void test_a_rule_that_certainly_drops_needs_guests_but_no_packet(void **state)
-{
-    (void)state;
-    change_rules(TRUTH_YES);
-    expect_state("active");
-    add_guests();
-    expect_state("no-connectivity");
-    expect_fix();
-    change_rules(TRUTH_NO);
-    expect_state("active");
-    change_rules(TRUTH_MAYBE);
     expect_state("active");
 }
 
@@ -261,7 +238,6 @@ int main(void)
         TEST(test_the_first_drops_count_and_outlast_other_changes_of_the_rules),
         TEST(test_a_change_of_the_rules_clears_drops_that_none_explains),
         TEST(test_silence_clears_only_drops_that_no_rule_certainly_explains),
-        TEST(test_a_rule_that_certainly_drops_needs_guests_but_no_packet),
         TEST(test_a_new_switch_does_not_inherit_the_drops_of_its_name),
         TEST(test_drops_count_while_the_rules_keep_changing),
     };
