@@ -20,6 +20,7 @@
 #include "netcfg/nftables/driver_inner.h"
 #include "netcfg/nftables/element_order.h"
 #include "netcfg/nftables/filter_order.h"
+#include "netcfg/nftables/part_zones.h"
 #include "netcfg/rows/row.h"
 
 enum { LIST_TRIES = 20, PREPARATIONS_MAX = 4, REPLACE_AGAIN_MS = 5000 };
@@ -303,27 +304,11 @@ void nft_driver_keep_parts(struct netstate *s, uint32_t parts)
     s->elements.n = kept;
 }
 
-static void add_listed(struct nft_driver *d, const struct nft_set *set, struct netstate *rows)
-{
-    struct element_counts listed = {0};
-    (void)nft_driver_list_counts(d, set, NULL, &listed);
-    for (size_t i = 0; i < listed.n; i++)
-        VEC_PUSH(&rows->elements, listed.v[i].element);
-    free(listed.v);
-}
-
-static void add_kept_elements(struct nft_driver *d, uint32_t parts, struct netstate *rows)
-{
-    for (enum nft_part_id p = 0; p < PARTS; p++)
-        for (size_t i = 0; parts & 1U << p && i < nft_part(p)->sets_n; i++)
-            if (nft_part(p)->sets[i].flags & NFT_KEPT)
-                add_listed(d, &nft_part(p)->sets[i], rows);
-}
-
 static void install(
     struct nft_driver *d, const struct table_change *c, bool own, struct kop_result *ret)
 {
     struct netstate all, omitted = {0};
+    struct element_counts translated = {0};
     uint32_t parts = c->ruleset->ruleset.parts;
     slices_end(d);
     netstate_copy(&all, &d->cache);
@@ -332,15 +317,19 @@ static void install(
     const struct ruleset_shape shape = {parts, nft_uses_of(parts, &all)};
     if (nft_socket_tables(d->socket).existing == 0) /* a replacement must leave no gap */
         elements_take_late(&all, &omitted);
-    else
-        add_kept_elements(d, parts, &all);
+    else if (has_zones(parts)) /* otherwise those connections stall until their client sends */
+        (void)nft_driver_list_counts(
+            d, &nft_part(PART_ZONES)->sets[ZONES_TRANSLATED], NULL, &translated);
     load(d, shape, &all, own, false, ret);
     nft_driver_find_omitted(&all, &omitted);
     if (ret->code == 0)
         nft_driver_fail(d, ret, nft_socket_change(d->socket, &(struct nft_change){&omitted}), c);
     else if (is_foreign(d))
         nft_driver_fail(d, ret, ENOENT, c);
+    if (ret->code == 0 && translated.n > 0) /* too many for a script */
+        (void)nft_socket_fill(d->socket, translated.v, translated.n, "");
     (void)nft_socket_changed(d->socket); /* the echoes of nft; the listing that follows is newer */
+    free(translated.v);
     netstate_done(&omitted);
     netstate_done(&all);
 }

@@ -70,6 +70,8 @@ void element_encode(const struct netelement *e, bool adds, struct nl_msg *m)
 void element_encode_count(const struct element_count *c, struct nl_msg *m)
 {
     element_encode(&c->element, true, m);
+    if (c->expires_ms != 0 && c->expires_ms < c->element.timeout_s * 1000ULL)
+        nla_put_u64(m, NFTA_SET_ELEM_EXPIRATION, htobe64(c->expires_ms));
     if (c->packets == 0 || c->element.limit != 0)
         return;
     struct nlattr *expression = nest(m, NFTA_SET_ELEM_EXPR);

@@ -11,7 +11,7 @@ struct nlattr;
 
 /* Appends the attributes of an NFTA_LIST_ELEM; a deletion has only the key. */
 void element_encode(const struct netelement *e, bool adds, struct nl_msg *m);
-/* An addition whose counter starts at these values. */
+/* An addition whose counter and expiry start at these values. */
 void element_encode_count(const struct element_count *c, struct nl_msg *m);
 /* Reads an NFTA_LIST_ELEM of the set that ret->element names; the rest of ret is zero. false: kar
  * does not write such an element. */

@@ -62,7 +62,6 @@ enum nft_set_flag {
     /* With NFT_SWAPPABLE: it is also replaced when it both loses and gains elements. Linux would
      * deactivate the old ones first, so that an address in both is briefly in neither. */
     NFT_GAPLESS = 1 << 11,
-    NFT_KEPT = 1 << 12, /* a dynamic set whose elements outlast a replacement of the tables */
 };
 
 enum { NFT_NAME = 64, NFT_COMMENT = 128, NFT_LARGE_SIZE = 1 << 20 };

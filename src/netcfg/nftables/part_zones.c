@@ -31,7 +31,7 @@ static const struct nft_set sets[] = {
     [ZONES_LOST4] = {TABLE_INET, "zones_lost4", "untracked broadcast", {NFT_IFNAME, NFT_IPV4, NFT_IPV4, NFT_PROTO, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS},
     [ZONES_LOST6] = {TABLE_INET, "zones_lost6", "untracked broadcast", {NFT_IFNAME, NFT_IPV6, NFT_IPV6, NFT_PROTO, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS},
     [ZONES_SHARED_FRAMES] = {TABLE_BRIDGE, "zones_shared_frames", ZONE, {NFT_PORT}, .type = "typeof meta protocol", .uses = USE_FIREWALL_BRIDGES},
-    [ZONES_TRANSLATED] = {TABLE_BRIDGE, "zones_translated", ZONE, {NFT_MAC, NFT_MAC, NFT_PORT, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS | NFT_LARGE | NFT_KEPT},
+    [ZONES_TRANSLATED] = {TABLE_BRIDGE, "zones_translated", ZONE, {NFT_MAC, NFT_MAC, NFT_PORT, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS | NFT_LARGE},
     [ZONES_TRANSLATED_ICMP] = {TABLE_BRIDGE, "zones_translated_icmp", ZONE, {NFT_MAC, NFT_MAC, NFT_MARK}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS | NFT_LARGE,
         .type = "typeof ether saddr . ether daddr . @th,0,32"},
     [ZONES_FRAGMENTED4] = {TABLE_BRIDGE, "zones_fragmented4", ZONE, {NFT_IPV4, NFT_IPV4, NFT_PORT}, .flags = NFT_DYNAMIC | NFT_TIMEOUTS | NFT_LARGE,

@@ -443,7 +443,7 @@ int nft_socket_fill(
     for (const struct element_count *c = v; c < ARRAY_END(v, n); c++) {
         const struct nft_set *set = nft_set_of(&c->element);
         snprintf(name, sizeof(name), "%s%s", set->name, suffix);
-        struct element_message e = element_begin(set->table, name, ADD);
+        struct element_message e = element_begin(set->table, name, ADD_IF_MISSING);
         element_encode_count(c, e.m);
         element_end(&t, &e);
     }
