@@ -95,6 +95,9 @@ ip address flush dev eth1 scope global
 karctl switch create vmbr0 --uplink eth1 --yes >/dev/null 2>&1
 check_none "so can the manager of an uplink that has never had an address" configure eth1 1
 until_none "and that route moves" reaches vmbr0
+ip -4 address flush dev vmbr0 && sleep 2
+check_none "also after the switch has lost the address" configure eth1 1
+until_none "that one too" reaches vmbr0
 
 # --- the DHCP server and the router are down at boot ---------------------------------------------
 karctl switch delete vmbr0 --yes >/dev/null 2>&1

@@ -166,12 +166,14 @@ bool bootwait_observe(
 {
     const struct netif *l = netstate_link(actual, w->name);
     struct bootwait_config before = w->seen, after = {0}, away = config_moved(moved, w->name);
+    struct bootwait_config own = {0};
     if (l != NULL) {
-        after = config_on(actual, l);
+        own = after = config_on(actual, l);
         config_widen(&after, &away);
     }
     memcpy(w->carrier, l != NULL ? carrier_of(actual, l)->name : w->name, sizeof(w->carrier));
-    const bool was_seen = w->exists;
+    const bool was_seen = w->exists, is_first = got_first_address(&w->own, &own, &away);
+    w->own = own;
     w->exists = l != NULL;
     w->seen = after;
     if (!config_covers(&after, &before) || !config_covers(&before, &after))
@@ -179,10 +181,10 @@ bool bootwait_observe(
     bool is_attached = !w->adopted && strcmp(w->carrier, w->name) != 0;
     if (is_attached && w->waiting) {
         w->until = now; /* attached already: the manager cannot work on it any more */
-    } else if (is_attached && got_first_address(&before, &after, &away)) {
+    } else if (is_attached && is_first) {
         w->late = true;
         w->until = now + BOOTWAIT_LINGER_MS;
-    } else if (was_seen && !w->adopted && got_first_address(&before, &after, &away) &&
+    } else if (was_seen && !w->adopted && is_first &&
                (!w->waiting || w->until < now + BOOTWAIT_LINGER_MS)) {
         bootwait_begin(w, now, BOOTWAIT_LINGER_MS);
     }

@@ -34,7 +34,7 @@ struct bootwait {
     bool fallback[2]; /* the wait ended without the dynamic address: kar obtains one itself */
     struct bootwait_config expected;
     /* not stored */
-    struct bootwait_config seen;
+    struct bootwait_config seen, own; /* with the rows that moved away, and without */
     bool exists;
     bool late; /* the manager configures it after it was attached: nothing moves from it yet */
     char carrier[IFNAME_BYTES]; /* the switch or bond of kar's that it is in, else its own name */
