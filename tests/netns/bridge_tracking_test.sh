@@ -143,7 +143,7 @@ server_answers() { # when
     check_has "$1: and to the same port" "$(ask neighbour 203.0.113.1 80)" "server "
     [ -z "${KAR_MAY_UNLOAD:-}" ] || check_has "$1: a connection that a helper expects" "$(passive_transfer)" "server "
     check "$1: tagged fragments return" "$(echoed plain fd00:27::2)" 4000
-    check "$1: so do fragments with the same ID, with NAT and without" "$(echoed_with_one_id plain) $(echoed_with_one_id n1)" "1992 1992"
+    check "$1: fragments with the same ID return, with NAT and without" "$(echoed_with_one_id plain) $(echoed_with_one_id n1)" "1992 1992"
     for address in 172.29.0.2 fd00:29::2; do
         check_has "$1: $address answers" "$(ask plain $address 80)" "server "
         check "$1: also a ping" "$(pings plain $address)" yes
@@ -283,6 +283,7 @@ if [ -n "${KAR_MAY_UNLOAD:-}" ]; then
     must 1 router create red
     quietly node 1 overlay create web --node n1 --underlay eth1 --router red --subnet 10.1.0.0/24 --yes
     until_none "without nf_conntrack_bridge a router works" lacks converged node 1 status
+    br_netfilter 0 0 # it would reassemble them
     must 1 port create a --switch web --type veth --address 10.1.0.11
     tenant_guest 1 a 10.1.0.11/24
     on n1 nft 'table bridge seen { chain c { type filter hook postrouting priority 1000; oifname "vx-*" ip daddr 10.1.0.255 counter; }; }'

@@ -163,7 +163,7 @@ node 1 switch set lan --dhcp-range 10.20.0.16-10.20.0.99/24 --yes >/dev/null 2>&
 switch_says "a machine with the server's address is a fault" "has the address 10.20.0.16 of the DHCP server" lan
 node 1 switch set lan --dhcp-range 10.20.0.9-10.20.0.99/24 --yes >/dev/null 2>&1
 until_is "until the range begins elsewhere" active switch_state 1 lan
-fragments_like_dhcp site 10.20.0.255
+fragments_like_dhcp site 10.20.1.255
 check_none "fragments are no DHCP server" eval "on n1 nft list set bridge kar dhcp_servers | found elements"
 nsenter --net=/run/netns/site -- dnsmasq -d -C /dev/null -p 0 --no-ping -l "$LAB_DIR/site.leases" \
     --dhcp-range=10.20.0.100,10.20.0.110 2>/dev/null &
