@@ -1,6 +1,6 @@
 # install_host.cmake: what the host's own programs look for in places of theirs, whatever the prefix is:
-# the unit, the user, the settings, libvirt's hook, the CNI and netavark plug-ins. Runs when
-# `cmake --install` does, since --prefix is known only then.
+# the unit, the user, the settings, the hooks of libvirt and ifupdown2, the CNI and netavark plug-ins.
+# Runs when `cmake --install` does, since --prefix is known only then.
 #
 #   prefix           settings        unit, user
 #   /usr             /etc/kard       /lib/systemd/system, /usr/lib/sysusers.d
@@ -31,6 +31,7 @@ endforeach()
 get_filename_component(etc "${settings}" DIRECTORY)
 configure_file("${KAR_PACKAGING}/libvirt-hook" "${made}/kar" @ONLY)
 file(INSTALL DESTINATION "${etc}/libvirt/hooks/qemu.d" TYPE PROGRAM FILES "${made}/kar")
+file(INSTALL DESTINATION "${etc}/network/if-pre-up.d" TYPE PROGRAM RENAME kar FILES "${KAR_PACKAGING}/ifupdown2-hook")
 file(CREATE_LINK "${prefix}/${KAR_SBINDIR}/kard-cni" "${made}/cni" SYMBOLIC)
 file(INSTALL DESTINATION "${lib}/cni" TYPE FILE RENAME kar FILES "${made}/cni")
 file(CREATE_LINK "${prefix}/${KAR_SBINDIR}/kard-netavark" "${made}/netavark" SYMBOLIC)

@@ -83,6 +83,9 @@ _/run/kard/kard.sock_
 _/var/lib/kard/web-cert.pem_, _/var/lib/kard/web-key.pem_
 	The node's own certificate and key for HTTPS. They are generated when first needed, and serve until the cluster issues a certificate; see *karctl https*. A certificate that you install here has precedence.
 
+_/etc/network/if-pre-up.d/kar_
+	Lets ifupdown2 turn on forwarding for the host where kard has restricted it to guests.
+
 _/etc/nftables.conf_, _/etc/sysconfig/nftables.conf_
 	The host's saved firewall. kard only reads it; see *filter_owner* in *kard.yaml*(5).
 

@@ -41,7 +41,6 @@
     X(incoming_preflights, struct incoming_preflights) \
     X(attachments, struct attachments) \
     X(foreign_qdiscs, struct foreign_qdiscs) \
-    X(forwarding_reload, struct forwarding_reload) \
     X(forwarding_frr, struct forwarding_frr) \
     X(translated_connections, struct translated_connections) \
     X(first_guest, struct first_guest) \

@@ -112,8 +112,6 @@ struct host {
     void (*dhcp_files)(void *ctx, const char *link, uint32_t index, struct host_files *ret);
     /* Whether the network manager is known to be applying its configuration. May be NULL. */
     bool (*manager_is_running)(void *ctx);
-    /* When its last run began; 0: never. May be NULL, and must be if manager_is_running is. */
-    time_ms (*manager_started)(void *ctx);
     /* The wall time at which FRR's files last changed; 0: it has not run. May be NULL. */
     time_ms (*frr_changed)(void *ctx);
     /* Over the last interval of some seconds; false: not known yet. May be NULL. */

@@ -369,12 +369,6 @@ static time_ms changed_at(const char *root, const char *file)
     return exists ? (time_ms)st.st_mtim.tv_sec * 1000 + st.st_mtim.tv_nsec / 1000000 : 0;
 }
 
-static time_ms manager_started(void *ctx)
-{
-    (void)ctx;
-    return changed_at("", IFUPDOWN2_LOCK);
-}
-
 static time_ms frr_changed(void *ctx)
 {
     const char *root = ((const struct linux_host *)ctx)->guests.root;
@@ -428,7 +422,6 @@ struct host *host_linux_new(const char *store_dir, const char *root)
         .files = files,
         .dhcp_files = dhcp_files,
         .manager_is_running = manager_is_running,
-        .manager_started = manager_started,
         .frr_changed = frr_changed,
         .interrupt_load = interrupt_load,
         .conntrack = conntrack,

@@ -29,6 +29,7 @@ check "--prefix /usr: the pages that released versions name" \
 hook=$LAB_DIR/host/etc/libvirt/hooks/qemu.d/kar
 check "--prefix /usr: libvirt's hook" "$([ -x "$hook" ] && sed -n 's/^program=//p' "$hook")" /usr/sbin/kard-libvirt
 check "--prefix /usr: and its program" "$("$LAB_DIR/host/usr/sbin/kard-libvirt" --version >/dev/null; echo $?)" 0
+check_none "--prefix /usr: ifupdown2's hook" test -x "$LAB_DIR/host/etc/network/if-pre-up.d/kar"
 check "--prefix /usr: the CNI plug-in" "$(readlink "$LAB_DIR/host/usr/lib/cni/kar")" /usr/sbin/kard-cni
 check "--prefix /usr: and its program" "$("$LAB_DIR/host/usr/sbin/kard-cni" --version >/dev/null; echo $?)" 0
 check "--prefix /usr: the netavark plug-in" "$(readlink "$LAB_DIR/host/usr/libexec/netavark/kar")" /usr/sbin/kard-netavark

@@ -7,7 +7,8 @@ services="sysctl network firewall local"
 install() { # number, address/length, gateway
     local program
     rm -rf /etc/network/interfaces.d /etc/pve
-    mkdir -p /etc/network/interfaces.d /etc/pve/{local,firewall} /etc/iproute2/rt_tables.d
+    mkdir -p /etc/network/interfaces.d /etc/pve/{local,firewall} /etc/iproute2/rt_tables.d /etc/network/if-pre-up.d
+    cp "${BASH_SOURCE[0]%/*}/../../../packaging/ifupdown2-hook" /etc/network/if-pre-up.d/kar
     for program in ip{,6}tables{,-restore,-save}; do
         ln -sf "/usr/sbin/${program/tables/tables-legacy}" "/etc/alternatives/$program"
     done

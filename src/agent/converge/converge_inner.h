@@ -108,13 +108,6 @@ void failover_forget(struct agent *a);
 /* Whether the kernel has nothing of kar. */
 bool converge_is_new_boot(const struct netstate *actual);
 
-/* --- forwarding_reload.c --- */
-
-struct host_files;
-/* Whether Proxmox VE turns its forwarding on by default. */
-bool converge_is_proxmox_bridge(
-    const struct host_files *files, const struct netstate *s, const struct netif *l);
-
 /* --- forwarding_upgrade.c --- */
 
 void forwarding_upgrade(struct agent *a, const struct netstate *actual);

@@ -18,6 +18,15 @@ static void forget_saved(struct converge *g)
     }
 }
 
+static bool is_proxmox_bridge(
+    const struct host_files *files, const struct netstate *s, const struct netif *l)
+{
+    struct made made = {0};
+    if (l->kind == LINK_BRIDGE && netstate_address(s, l->name).family != 0)
+        maker_find(files, l, &made);
+    return made.by == MAKER_PROXMOX || (made.by == MAKER_IFUPDOWN && maker_host_is_proxmox(files));
+}
+
 /* Proxmox VE turns forwarding on for each of its bridges that has an address. */
 static void note_proxmox_bridges(struct agent *a, const struct netstate *actual)
 {
@@ -26,8 +35,7 @@ static void note_proxmox_bridges(struct agent *a, const struct netstate *actual)
     for (const struct netif *l = actual->links.v; l < VEC_END(&actual->links); l++) {
         struct loan on = {.attr = LOAN_FORWARDING4};
         ifname_copy(on.link, l->name);
-        if (converge_is_proxmox_bridge(&files, actual, l) &&
-            !maker_stops_forwarding(&files, l->name))
+        if (is_proxmox_bridge(&files, actual, l) && !maker_stops_forwarding(&files, l->name))
             borrowed_add(&a->converge->loans, &on);
     }
     host_files_done(&files);

@@ -134,12 +134,6 @@ static enum link_share share_of(const struct demand *d, const struct netif *l)
     if (d->old == OLD_FORWARDING_ENDS && d->family == 4 &&
         borrowed_find(d->host->loans, l->name, LOAN_FORWARDING4) != NULL)
         return SHARE_RESTORED;
-    if (d->family == 4 && d->host->restored_forwarding != NULL &&
-        map_get_str(d->host->restored_forwarding, l->name))
-        return SHARE_RESTORED;
-    if (d->family == 4 && d->host->awaited_forwarding != NULL &&
-        map_get_str(d->host->awaited_forwarding, l->name))
-        return SHARE_NONE;
     if (is_entry(d, l) && !host_forwards(d, l->name) && (d->family == 4 || !host_forwards(d, "")))
         return SHARE_BORROWED;
     if (d->old != OLD_FORWARDING_KEPT || !has_address(s, l->name, d->family, true) ||

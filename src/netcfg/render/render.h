@@ -146,9 +146,7 @@ struct render_host {
     bool (*has_translated_connections)(void *ctx);
     void *translated_ctx;
     bool loses_broadcasts; /* the host's firewall drops some because bridges track connections */
-    const struct map *restored_forwarding; /* names of links whose manager wants it on; or NULL */
-    bool restores_ipv6_forwarding;         /* the same for the whole host */
-    const struct map *awaited_forwarding;  /* links whose manager may be about to set it; or NULL */
+    bool restores_ipv6_forwarding; /* FRR wants it on for the whole host */
     /* Whether a router has stopped answering neighbour discovery; NULL: none has. */
     bool (*router_is_gone)(void *ctx, const char *link, const struct ip *via);
     void *router_ctx;
