@@ -283,7 +283,7 @@ if [ -n "${KAR_MAY_UNLOAD:-}" ]; then
     must 1 router create red
     quietly node 1 overlay create web --node n1 --underlay eth1 --router red --subnet 10.1.0.0/24 --yes
     until_none "without nf_conntrack_bridge a router works" lacks converged node 1 status
-    br_netfilter 0 0 # it would reassemble them
+    br_netfilter 0 1 # it would reassemble them
     must 1 port create a --switch web --type veth --address 10.1.0.11
     tenant_guest 1 a 10.1.0.11/24
     on n1 nft 'table bridge seen { chain c { type filter hook postrouting priority 1000; oifname "vx-*" ip daddr 10.1.0.255 counter; }; }'
