@@ -12,6 +12,7 @@ static const char *const KEYS[] = {
     "addresses", "attached/", "baseline", "baseline/", "boot", "bootwait", "detached", "frr",
     "dhcp-client/", "held/", "hostrows", "lease/", "lost_nics", "repair/", "repairs", "shared",
     "guest-lease/", /* guests can start on a full disk; other nodes keep their leases too */
+    "dropped",      /* or a restart would show a blocked switch as active */
     "alive",        /* or a restart would take the time since the disk failed for an outage */
     "epoch",        /* the protocol recovers from a lost one, as after a restore */
 };

@@ -166,34 +166,44 @@ static void flow_update(const struct agent *a, struct flow *f, time_ms now)
                  (f->blocked || (enough && now - f->first_drop >= BLOCKED_MS));
 }
 
-/* Whether its drops outlast the counters, and a restart of kard. */
+/* Whether its drops outlast the counters. */
 static bool is_lasting(const struct flow *f)
 {
     return f->dropped > 0 && f->blamed == NO_DOUBT;
 }
 
-static void store_lasting(struct agent *a)
+/* Whether its fault outlasts a restart of kard. */
+static bool is_stored(const struct flow *f)
+{
+    return f->blocked && is_lasting(f);
+}
+
+static void store_faults(struct agent *a)
 {
     struct store_batch b = {0};
-    struct value *list = value_list();
+    struct value *record = value_map(), *list = value_set(record, "switches", value_list());
     const struct flow *f;
     for (size_t i = 0; map_each(&a->host_firewall->flows, &i, NULL, NULL, (void **)&f);) {
-        if (!is_lasting(f))
+        if (!is_stored(f))
             continue;
         struct value *v = value_add(list, value_map());
         value_set_text(v, "bridge", f->key.bridge);
         value_set_int(v, "family", f->key.family);
         value_set_text(v, "owner", ID_TEXT(&f->owner));
     }
-    meta_put_value(&b, KEY, list);
+    value_set_text(record, "boot", agent_boot(a));
+    meta_put_value(&b, KEY, record);
     converge_store_note(a, &b);
 }
 
-static int load_lasting(struct agent *a, struct err *e)
+static int load_faults(struct agent *a, struct err *e)
 {
-    struct value *list = NULL;
-    const int r = meta_get_value(a->store, KEY, &list, e);
-    for (size_t i = 0; value_is(list, VALUE_LIST) && i < list->n; i++) {
+    struct value *record = NULL;
+    const int r = meta_get_value(a->store, KEY, &record, e);
+    const struct value *list = value_get(record, "switches");
+    const char *boot = value_get_text(record, "boot");
+    const bool is_current = boot && strcmp(boot, agent_boot(a)) == 0;
+    for (size_t i = 0; is_current && value_is(list, VALUE_LIST) && i < list->n; i++) {
         const char *bridge = value_get_text(list->v[i], "bridge");
         const char *owner = value_get_text(list->v[i], "owner");
         if (!bridge || !owner)
@@ -206,7 +216,7 @@ static int load_lasting(struct agent *a, struct err *e)
         f->last_drop = agent_now(a);
         f->blocked = true;
     }
-    value_free(list);
+    value_free(record);
     return r;
 }
 
@@ -221,13 +231,13 @@ static bool flows_update(struct agent *a, const struct bridge_firewall *m, time_
     for (const struct bridged_count *c = m->passed.v; c < VEC_END(&m->passed); c++)
         flow_of(w, c->bridge, c->family)->passed_now = c->packets;
     for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, (void **)&f);) {
-        const bool was = f->blocked, was_lasting = is_lasting(f);
+        const bool was = f->blocked, was_stored = is_stored(f);
         follow_owner(a, f);
         if (!ID_IS_ZERO(&f->owner))
             flow_update(a, f, now);
         const bool gone = f->entered_now == 0 && f->passed_now == 0 && !is_lasting(f);
         news |= was != f->blocked || (was && (gone || w->rules_changed == now));
-        has_new_record |= was_lasting != is_lasting(f);
+        has_new_record |= was_stored != is_stored(f);
         f->entered = f->entered_now;
         f->passed = f->passed_now;
         f->entered_now = f->passed_now = 0;
@@ -235,7 +245,7 @@ static bool flows_update(struct agent *a, const struct bridge_firewall *m, time_
             free(map_remove(&w->flows, &f->key, sizeof(f->key)));
     }
     if (has_new_record)
-        store_lasting(a);
+        store_faults(a);
     return news;
 }
 
@@ -400,7 +410,7 @@ static void host_firewall_checks(const struct agent *a, struct checks *ret)
 
 const struct component host_firewall_component = {
     .state_bytes = sizeof(struct host_firewall),
-    .load = load_lasting,
+    .load = load_faults,
     .done = host_firewall_done,
     .runs = RUNS_UNTIL_STOP,
     .work = host_firewall_work,
