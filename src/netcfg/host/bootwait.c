@@ -187,6 +187,7 @@ bool bootwait_observe(
     } else if (was_seen && !w->adopted && is_first &&
                (!w->waiting || w->until < now + BOOTWAIT_LINGER_MS)) {
         bootwait_begin(w, now, BOOTWAIT_LINGER_MS);
+        w->expected.gateway[own.addresses[0] == 0] = true;
     }
     if (w->waiting || w->late)
         return false;

@@ -85,6 +85,8 @@ static void falls_back_only_for_a_managed_lease(void **state)
     observe(&w, NICS, 100);
     bootwait_end(&w, "ifupdown");
     assert_false(w.fallback[0]);
+    observe(&w, NICS ADDRESS, LIMIT + 1);
+    assert_int_equal(bootwait_deadline(&w), LIMIT + 1 + BOOTWAIT_LINGER_MS);
 }
 
 static void a_late_manager_gets_time_for_its_routes(void **state)
