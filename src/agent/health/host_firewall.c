@@ -38,14 +38,17 @@ struct flow_key {
     uint8_t family;
 };
 
+struct counters { /* as in struct bridge_firewall */
+    uint64_t entered, passed, control;
+};
+
 struct flow { /* the packets of one IP family on one switch */
     struct flow_key key;
-    object_id owner;          /* zero: the bridge is not kar's, or these packets were routed */
-    uint64_t entered, passed; /* the counters at the last measurement */
-    uint64_t entered_now, passed_now; /* and at this one */
-    uint64_t lead;                    /* packets that only `passed` has counted so far */
-    uint64_t dropped;                 /* since a packet last passed */
-    size_t suspects, blamed;          /* count_suspects now, and at the last drop */
+    object_id owner;         /* zero: the bridge is not kar's, or these packets were routed */
+    struct counters was, is; /* at the last measurement, and at this one */
+    uint64_t lead;           /* packets that only `passed` has counted so far */
+    uint64_t dropped;        /* since a packet last passed */
+    size_t suspects, blamed; /* count_suspects now, and at the last drop */
     time_ms first_drop, last_drop;
     time_ms partial_at; /* when some packets were dropped and others passed; 0: not lately */
     bool has_passed;    /* under the present rules */
@@ -90,7 +93,7 @@ static void follow_owner(const struct agent *a, struct flow *f)
     const object_id owner = bridge && bridge->ours && is_filtered ? bridge->owner
                                                                   : (object_id){{0}};
     if (!ID_EQ(&f->owner, &owner))
-        *f = (struct flow){f->key, owner, f->entered, f->passed, f->entered_now, f->passed_now};
+        *f = (struct flow){f->key, owner, f->was, f->is};
 }
 
 /* A counter restarts from zero when it has expired or was installed again. */
@@ -124,16 +127,26 @@ static size_t count_suspects(
     return n;
 }
 
+/* A firewall such as ufw passes pings, which say nothing against a rule that certainly drops. */
+static bool hides_drops(const struct agent *a, const struct flow *f, bool has_new_drops)
+{
+    return (has_new_drops || f->dropped > 0) &&
+           count_suspects(a, host_rules_site(a, NULL).rules, f) == NO_DOUBT;
+}
+
 static void flow_update(const struct agent *a, struct flow *f, time_ms now)
 {
     const struct host_firewall *w = a->host_firewall;
-    uint64_t passed = growth(f->passed, f->passed_now);
-    uint64_t entered = subtract_lead(f, growth(f->entered, f->entered_now), passed);
+    const uint64_t control = growth(f->was.control, f->is.control);
+    uint64_t passed = growth(f->was.passed, f->is.passed) + control;
+    uint64_t entered = subtract_lead(f, growth(f->was.entered, f->is.entered), passed);
     bool mostly_dropped = passed < entered / 2 && entered - passed >= BLOCKED_PACKETS;
     bool new_rules = w->rules_changed == now;
     f->has_passed &= !new_rules;
-    if (new_rules && f->dropped == 0 && entered > passed) { /* these passed under the old rules */
-        entered -= passed;
+    bool under_old_rules = new_rules && f->dropped == 0 && entered > passed;
+    if (under_old_rules ||
+        (control > 0 && passed == control && hides_drops(a, f, entered > passed))) {
+        entered -= passed < entered ? passed : entered;
         passed = 0;
     }
     if (!w->measured) /* the counters are from before a crash, of unknown age */
@@ -227,20 +240,21 @@ static bool flows_update(struct agent *a, const struct bridge_firewall *m, time_
     struct flow *f;
     bool news = false, has_new_record = false;
     for (const struct bridged_count *c = m->entered.v; c < VEC_END(&m->entered); c++)
-        flow_of(w, c->bridge, c->family)->entered_now = c->packets;
+        flow_of(w, c->bridge, c->family)->is.entered = c->packets;
     for (const struct bridged_count *c = m->passed.v; c < VEC_END(&m->passed); c++)
-        flow_of(w, c->bridge, c->family)->passed_now = c->packets;
+        flow_of(w, c->bridge, c->family)->is.passed = c->packets;
+    for (const struct bridged_count *c = m->control.v; c < VEC_END(&m->control); c++)
+        flow_of(w, c->bridge, c->family)->is.control = c->packets;
     for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, (void **)&f);) {
         const bool was = f->blocked, was_stored = is_stored(f);
         follow_owner(a, f);
         if (!ID_IS_ZERO(&f->owner))
             flow_update(a, f, now);
-        const bool gone = f->entered_now == 0 && f->passed_now == 0 && !is_lasting(f);
+        const bool gone = f->is.entered + f->is.passed + f->is.control == 0 && !is_lasting(f);
         news |= was != f->blocked || (was && (gone || w->rules_changed == now));
         has_new_record |= was_stored != is_stored(f);
-        f->entered = f->entered_now;
-        f->passed = f->passed_now;
-        f->entered_now = f->passed_now = 0;
+        f->was = f->is;
+        f->is = (struct counters){0};
         if (gone)
             free(map_remove(&w->flows, &f->key, sizeof(f->key)));
     }
@@ -300,13 +314,14 @@ static bool host_firewall_work(struct agent *a)
     w->last = m;
     w->hooks = rules->hooks.n;
     w->digest = rules->digest;
-    w->last.entered = w->last.passed = (struct bridged_counts){0};
+    w->last.entered = w->last.passed = w->last.control = (struct bridged_counts){0};
     if (flows_update(a, &m, now))
         health_changed(a);
     w->measured = true;
     w->measured_at = now;
     free(m.entered.v);
     free(m.passed.v);
+    free(m.control.v);
     return true;
 }
 

@@ -21,10 +21,11 @@ struct bridged_counts {
 };
 
 struct bridge_firewall {
-    bool filters[2];                       /* IPv4, IPv6: bridged packets pass the forward hook */
-    bool counting;                         /* the counters are installed */
-    uint64_t generation;                   /* changes with the nftables rules */
-    struct bridged_counts entered, passed; /* the caller frees both */
+    bool filters[2];     /* IPv4, IPv6: bridged packets pass the forward hook */
+    bool counting;       /* the counters are installed */
+    uint64_t generation; /* changes with the nftables rules */
+    /* The caller frees these. ICMP and broadcasts that have passed are only in `control`. */
+    struct bridged_counts entered, passed, control;
 };
 
 #endif

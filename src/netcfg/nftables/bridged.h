@@ -10,6 +10,7 @@
 #define BRIDGED_TABLE "kar_bridged"
 #define BRIDGED_ENTERED "entered"
 #define BRIDGED_PASSED "passed"
+#define BRIDGED_CONTROL "control"
 
 /* For nft: replaces the table. */
 extern const char bridged_script[];
@@ -17,11 +18,11 @@ extern const char bridged_script[];
 struct forward_listing { /* zero at first */
     size_t ours;         /* chains of BRIDGED_TABLE */
 };
-enum { BRIDGED_CHAINS = 2 };
+enum { BRIDGED_CHAINS = 3 };
 
 /* Counts a listed chain in a struct forward_listing. */
 void bridged_take_chain(void *listing, struct nlmsghdr *h);
-/* Takes the listed elements of one of the two sets into a struct bridged_counts. */
+/* Takes the listed elements of one of the sets into a struct bridged_counts. */
 void bridged_take_counts(void *counts, struct nlmsghdr *h);
 
 #endif

@@ -17,24 +17,28 @@
  * left out: firewalls drop them routinely. The kernel limits these sets to 65,535 elements. With an
  * explicit `size` it would also allocate that many buckets at once, and every listing would walk
  * them for half a millisecond. */
-#define COUNTER(name, priority) \
-    "set " name " { type nf_proto . ifname . ifname; flags dynamic, timeout; timeout 1h; }\n" \
+#define SET(name) "set " name " { type nf_proto . ifname . ifname; flags dynamic, timeout; timeout 1h; }\n"
+#define COUNTER(name, priority, if_control) \
     "chain " name " {\n" \
     "type filter hook forward priority " priority "\n" \
     "meta iifkind != \"bridge\" accept\n" \
-    "meta pkttype { broadcast, multicast } udp dport 67 " UPDATE(name) \
-    "meta pkttype multicast icmpv6 type nd-neighbor-solicit ip6 saddr != :: " UPDATE(name) \
-    "meta pkttype != { broadcast, multicast } " UPDATE(name) \
+    "meta pkttype { broadcast, multicast } udp dport 67 " if_control \
+    "meta pkttype multicast icmpv6 type nd-neighbor-solicit ip6 saddr != :: " if_control \
+    "meta pkttype { broadcast, multicast } accept\n" \
+    "meta l4proto { 1, 58 } " if_control \
+    UPDATE(name) \
     "}\n"
-#define UPDATE(name) "meta oifkind \"bridge\" update @" name " { meta nfproto . iifname . oifname counter }\n"
+#define UPDATE(name) "meta oifkind \"bridge\" update @" name " { meta nfproto . iifname . oifname counter } accept\n"
 
 /* The first counter comes just after kar's own filter, whose drops are not the firewall's. */
 const char bridged_script[] =
     "add table inet " BRIDGED_TABLE "\n"
     "delete table inet " BRIDGED_TABLE "\n"
     "table inet " BRIDGED_TABLE " {\n"
-    COUNTER(BRIDGED_ENTERED, "-8")
-    COUNTER(BRIDGED_PASSED, "1000000")
+    SET(BRIDGED_ENTERED) SET(BRIDGED_PASSED) SET(BRIDGED_CONTROL)
+    "chain " BRIDGED_CONTROL " {\n" UPDATE(BRIDGED_CONTROL) "}\n"
+    COUNTER(BRIDGED_ENTERED, "-8", UPDATE(BRIDGED_ENTERED))
+    COUNTER(BRIDGED_PASSED, "1000000", "goto " BRIDGED_CONTROL "\n")
     "}\n";
 /* clang-format on */
 

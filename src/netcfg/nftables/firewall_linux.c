@@ -45,9 +45,13 @@ static int read_counts(struct nft_socket *s, struct bridge_firewall *ret)
 {
     int r = nft_socket_list_set(
         s, BRIDGED_TABLE, BRIDGED_ENTERED, bridged_take_counts, &ret->entered);
-    return r != 0 ? r
-                  : nft_socket_list_set(
-                        s, BRIDGED_TABLE, BRIDGED_PASSED, bridged_take_counts, &ret->passed);
+    if (r == 0)
+        r = nft_socket_list_set(
+            s, BRIDGED_TABLE, BRIDGED_PASSED, bridged_take_counts, &ret->passed);
+    if (r == 0)
+        r = nft_socket_list_set(
+            s, BRIDGED_TABLE, BRIDGED_CONTROL, bridged_take_counts, &ret->control);
+    return r;
 }
 
 int firewall_measure(struct firewall_counters *c, struct nft_socket *s, bool count,
@@ -69,6 +73,7 @@ int firewall_measure(struct firewall_counters *c, struct nft_socket *s, bool cou
         return 0;
     free(ret->entered.v);
     free(ret->passed.v);
+    free(ret->control.v);
     return err_set(e, r == EAGAIN ? ERR_BUSY : ERR_KERNEL,
         what("cannot read the counters of bridged packets"), why("%s", nft_socket_strerror(s, r)),
         NULL);

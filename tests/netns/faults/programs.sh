@@ -57,9 +57,14 @@ firewall_rows() {
         offer="ip6tables-legacy -A FORWARD -i lan -o lan -j ACCEPT" \
         teardown="on n2 ip6tables-legacy -P FORWARD ACCEPT"
 
-    on n2 iptables-legacy -P FORWARD DROP
-    blocked_after_ping() { quietly on l1 ping -c 3 -i 0.2 -W 1 10.2.0.2; node 2 switch show lan; }
-    until_none "a policy blocks the switch" lacks "$dropped lan" blocked_after_ping
+    # Like ufw's rules.
+    on n2 sh -c 'iptables-legacy -A FORWARD -p icmp -j ACCEPT && iptables-legacy -P FORWARD DROP'
+    after_connecting() { on l1 timeout 0.5 bash -c ': </dev/tcp/10.2.0.2/80'; node 2 switch show lan; }
+    nsenter --net=/run/netns/l1 ping -q -i 0.2 10.2.0.2 >/dev/null &
+    until_none "pings do not hide a policy that blocks the switch" lacks "$dropped lan" after_connecting
+    sleep 3
+    check_has "nor end its fault" "$(node 2 switch show lan)" "$dropped lan"
+    kill $!
     kill "${node_pid[2]}" && wait "${node_pid[2]}" && node_start 2 && node_ready 2 && sleep 3
     check_has "which a restart remembers while the guests are silent" "$(node 2 switch show lan)" "$dropped lan"
     on n2 iptables-legacy -P FORWARD ACCEPT
