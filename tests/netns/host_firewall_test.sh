@@ -57,7 +57,7 @@ disagrees() { # connection, a pattern for the verdict
     said=$(node 2 why ${1%|*} 2>&1)
     [ -z "$(answering ${1#*|})" ] || fate=passes
     # A switch whose bridged packets are being dropped also puts its routed ones in doubt.
-    [[ $2 != "*" || $fate != passes || $said != *"not certain at overlay"*"packets bridged by"* ]] || return 0
+    [[ $2 != "*" || $fate != passes || $said != *"not certain at "@(overlay|switch)*"packets bridged by"* ]] || return 0
     # shellcheck disable=SC2053
     [[ $said == *"the packet $fate"* && $fate == $2 ]] || echo "really, it $fate: $said"
 }
