@@ -64,6 +64,7 @@ firewall_rows() {
     until_none "pings do not hide a policy that blocks the switch" lacks "$dropped lan" after_connecting
     sleep 3
     check_has "nor end its fault" "$(node 2 switch show lan)" "$dropped lan"
+    check_none "although they pass" quietly on l1 ping -c 1 -w "$patience" 10.2.0.2
     kill $!
     kill "${node_pid[2]}" && wait "${node_pid[2]}" && node_start 2 && node_ready 2 && sleep 3
     check_has "which a restart remembers while the guests are silent" "$(node 2 switch show lan)" "$dropped lan"
