@@ -38,20 +38,26 @@ struct flow_key {
     uint8_t family;
 };
 
-struct counters { /* as in struct bridge_firewall */
-    uint64_t entered, passed, control;
+struct gauge {              /* a counter before the firewall, and its counterpart after it */
+    uint64_t was[2], is[2]; /* at the last measurement, and at this one */
+    uint64_t lead;          /* packets that only the second has counted so far */
+};
+
+struct tally { /* since the last measurement */
+    uint64_t passed, dropped;
 };
 
 struct flow { /* the packets of one IP family on one switch */
     struct flow_key key;
-    object_id owner;         /* zero: the bridge is not kar's, or these packets were routed */
-    struct counters was, is; /* at the last measurement, and at this one */
-    uint64_t lead;           /* packets that only `passed` has counted so far */
+    object_id owner; /* zero: the bridge is not kar's, or these packets were routed */
+    struct gauge syn, other;
     uint64_t dropped;        /* since a packet last passed */
     size_t suspects, blamed; /* count_suspects now, and at the last drop */
     time_ms first_drop, last_drop;
-    time_ms partial_at; /* when some packets were dropped and others passed; 0: not lately */
-    bool has_passed;    /* under the present rules */
+    time_ms partial_at;   /* when some packets were dropped and others passed; 0: not lately */
+    bool has_passed;      /* under the present rules */
+    bool has_passed_syn;  /* the same */
+    bool has_dropped_syn; /* among `dropped` */
     bool blocked;
 };
 
@@ -93,7 +99,7 @@ static void follow_owner(const struct agent *a, struct flow *f)
     const object_id owner = bridge && bridge->ours && is_filtered ? bridge->owner
                                                                   : (object_id){{0}};
     if (!ID_EQ(&f->owner, &owner))
-        *f = (struct flow){f->key, owner, f->was, f->is};
+        *f = (struct flow){f->key, owner, f->syn, f->other};
 }
 
 /* A counter restarts from zero when it has expired or was installed again. */
@@ -103,22 +109,43 @@ static uint64_t growth(uint64_t before, uint64_t now)
 }
 
 /* The second counter is read later, so packets in between are in the first only at the next
- * measurement. Returns the entered packets without those. */
-static uint64_t subtract_lead(struct flow *f, uint64_t entered, uint64_t passed)
+ * measurement. They are no drops then. Leaves `is` at zero for the next measurement. */
+static struct tally gauge_take(struct gauge *g)
 {
-    entered -= f->lead < entered ? f->lead : entered;
-    f->lead = passed > entered ? passed - entered : 0;
-    return entered;
+    const uint64_t passed = growth(g->was[1], g->is[1]);
+    uint64_t entered = growth(g->was[0], g->is[0]);
+    entered -= g->lead < entered ? g->lead : entered;
+    *g = (struct gauge){{g->is[0], g->is[1]}, .lead = passed > entered ? passed - entered : 0};
+    return (struct tally){passed, entered > passed ? entered - passed : 0};
 }
 
-/* The chains that may cause the counted drops; NO_DOUBT if one of them certainly does. */
-static size_t count_suspects(
+static bool gauge_has_expired(const struct gauge *g)
+{
+    return g->was[0] == 0 && g->was[1] == 0;
+}
+
+/* Whether its chain drops whatever it does not accept, unlike a blocklist. */
+static bool drops_by_default(const struct objection *o)
+{
+    return objection_is_in_forward(o) && (o->rule == 0 || !o->reaches_end);
+}
+
+/* The objections of the host's rules to a new TCP connection. The caller frees them. */
+static struct objections objections_to(
     const struct agent *a, const struct foreign_rules *rules, const struct flow *f)
 {
     struct flow_site site = host_rules_site(a, converge_last_actual(a));
     struct objections l = {0};
     site.rules = rules;
     flow_check_bridge(&site, f->key.bridge, f->key.family, &l);
+    return l;
+}
+
+/* The chains that may cause the counted drops; NO_DOUBT if one of them certainly does. */
+static size_t count_suspects(
+    const struct agent *a, const struct foreign_rules *rules, const struct flow *f)
+{
+    struct objections l = objections_to(a, rules, f);
     size_t n = 0;
     for (const struct objection *o = l.v; o < VEC_END(&l) && n != NO_DOUBT; o++)
         if (objection_is_in_forward(o))
@@ -127,40 +154,44 @@ static size_t count_suspects(
     return n;
 }
 
-/* A firewall such as ufw passes pings, which say nothing against a rule that certainly drops. */
-static bool hides_drops(const struct agent *a, const struct flow *f, bool has_new_drops)
+/* A firewall such as ufw passes pings and open connections, which say nothing against a rule that
+ * stops new ones. A dropped SYN is enough to suspect that of a chain that drops by default. */
+static bool stops_connections(const struct agent *a, const struct flow *f)
 {
-    return (has_new_drops || f->dropped > 0) &&
-           count_suspects(a, host_rules_site(a, NULL).rules, f) == NO_DOUBT;
+    struct objections l = objections_to(a, host_rules_site(a, NULL).rules, f);
+    bool stops = false;
+    for (const struct objection *o = l.v; o < VEC_END(&l); o++)
+        stops |= (o->is_certain && objection_is_in_forward(o)) ||
+                 (f->has_dropped_syn && drops_by_default(o));
+    free(l.v);
+    return stops;
 }
 
-static void flow_update(const struct agent *a, struct flow *f, time_ms now)
+static void flow_update(
+    const struct agent *a, struct flow *f, struct tally syn, struct tally other, time_ms now)
 {
     const struct host_firewall *w = a->host_firewall;
-    const uint64_t control = growth(f->was.control, f->is.control);
-    uint64_t passed = growth(f->was.passed, f->is.passed) + control;
-    uint64_t entered = subtract_lead(f, growth(f->was.entered, f->is.entered), passed);
-    bool mostly_dropped = passed < entered / 2 && entered - passed >= BLOCKED_PACKETS;
+    uint64_t passed = syn.passed + other.passed;
+    const uint64_t dropped = syn.dropped + other.dropped;
+    bool mostly_dropped = passed < dropped && dropped >= BLOCKED_PACKETS;
     bool new_rules = w->rules_changed == now;
     f->has_passed &= !new_rules;
-    bool under_old_rules = new_rules && f->dropped == 0 && entered > passed;
-    if (under_old_rules ||
-        (control > 0 && passed == control && hides_drops(a, f, entered > passed))) {
-        entered -= passed < entered ? passed : entered;
+    f->has_passed_syn = !new_rules && (f->has_passed_syn || syn.passed > 0);
+    f->has_dropped_syn = syn.dropped > 0 || (f->has_dropped_syn && f->dropped > 0);
+    bool under_old_rules = new_rules && f->dropped == 0 && dropped > 0;
+    bool lacks_syn = passed > 0 && syn.passed == 0 && !f->has_passed_syn;
+    if (under_old_rules || (lacks_syn && dropped + f->dropped > 0 && stops_connections(a, f)))
         passed = 0;
-    }
-    if (!w->measured) /* the counters are from before a crash, of unknown age */
-        entered = passed = 0;
-    if (passed == 0 && (f->dropped > 0 ? new_rules : entered > 0))
+    if (passed == 0 && (f->dropped > 0 ? new_rules : dropped > 0))
         f->suspects = count_suspects(a, host_rules_site(a, NULL).rules, f);
     if (passed > 0) {
         f->partial_at = f->blocked ? 0 : mostly_dropped ? now : f->partial_at;
         f->has_passed = true;
         f->dropped = 0;
-    } else if (entered > 0) {
+    } else if (dropped > 0) {
         f->first_drop = f->dropped ? f->first_drop : now;
         f->last_drop = now;
-        f->dropped += entered;
+        f->dropped += dropped;
         /* In the interval of a repair, the old rules may have dropped all of these. */
         size_t before = w->rules_read == now ? count_suspects(a, host_rules_previous(a), f) : 0;
         f->blamed = before > f->suspects ? before : f->suspects;
@@ -239,22 +270,20 @@ static bool flows_update(struct agent *a, const struct bridge_firewall *m, time_
     struct host_firewall *w = a->host_firewall;
     struct flow *f;
     bool news = false, has_new_record = false;
-    for (const struct bridged_count *c = m->entered.v; c < VEC_END(&m->entered); c++)
-        flow_of(w, c->bridge, c->family)->is.entered = c->packets;
-    for (const struct bridged_count *c = m->passed.v; c < VEC_END(&m->passed); c++)
-        flow_of(w, c->bridge, c->family)->is.passed = c->packets;
-    for (const struct bridged_count *c = m->control.v; c < VEC_END(&m->control); c++)
-        flow_of(w, c->bridge, c->family)->is.control = c->packets;
+    for (const struct bridged_count *c = m->counts.v; c < VEC_END(&m->counts); c++) {
+        f = flow_of(w, c->bridge, c->family);
+        (c->counter >= BRIDGED_SYN_ENTERED ? &f->syn : &f->other)->is[c->counter % 2] = c->packets;
+    }
     for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, (void **)&f);) {
         const bool was = f->blocked, was_stored = is_stored(f);
+        const struct tally syn = gauge_take(&f->syn), other = gauge_take(&f->other);
         follow_owner(a, f);
-        if (!ID_IS_ZERO(&f->owner))
-            flow_update(a, f, now);
-        const bool gone = f->is.entered + f->is.passed + f->is.control == 0 && !is_lasting(f);
+        if (!ID_IS_ZERO(&f->owner) && w->measured) /* earlier counts are of unknown age */
+            flow_update(a, f, syn, other, now);
+        const bool gone = gauge_has_expired(&f->syn) && gauge_has_expired(&f->other) &&
+                          !is_lasting(f);
         news |= was != f->blocked || (was && (gone || w->rules_changed == now));
         has_new_record |= was_stored != is_stored(f);
-        f->was = f->is;
-        f->is = (struct counters){0};
         if (gone)
             free(map_remove(&w->flows, &f->key, sizeof(f->key)));
     }
@@ -314,24 +343,16 @@ static bool host_firewall_work(struct agent *a)
     w->last = m;
     w->hooks = rules->hooks.n;
     w->digest = rules->digest;
-    w->last.entered = w->last.passed = w->last.control = (struct bridged_counts){0};
+    w->last.counts = (struct bridged_counts){0};
     if (flows_update(a, &m, now))
         health_changed(a);
     w->measured = true;
     w->measured_at = now;
-    free(m.entered.v);
-    free(m.passed.v);
-    free(m.control.v);
+    free(m.counts.v);
     return true;
 }
 
 /* --- reporting -------------------------------------------------------------------------------- */
-
-/* Whether its chain drops whatever it does not accept, unlike a blocklist. */
-static bool drops_by_default(const struct objection *o)
-{
-    return objection_is_in_forward(o) && (o->rule == 0 || !o->reaches_end);
-}
 
 /* The counters have shown that one of the suspects drops. A blocklist is the last to be opened. */
 static void blame_suspects(struct objections *l)

@@ -9,9 +9,20 @@
 
 #include "base/addr.h"
 
-struct bridged_count { /* of unicast, DHCP and neighbour solicitations */
+/* Each counter before the firewall is followed by its counterpart after it. The first two count
+ * DHCP, neighbour solicitations, and all unicast but a TCP SYN. */
+enum bridged_counter {
+    BRIDGED_ENTERED,
+    BRIDGED_PASSED,
+    BRIDGED_SYN_ENTERED,
+    BRIDGED_SYN_PASSED,
+    BRIDGED_COUNTERS
+};
+
+struct bridged_count {
     char bridge[IFNAME_BYTES];
     uint8_t family;
+    enum bridged_counter counter;
     uint64_t packets;
 };
 
@@ -21,11 +32,10 @@ struct bridged_counts {
 };
 
 struct bridge_firewall {
-    bool filters[2];     /* IPv4, IPv6: bridged packets pass the forward hook */
-    bool counting;       /* the counters are installed */
-    uint64_t generation; /* changes with the nftables rules */
-    /* The caller frees these. ICMP and broadcasts that have passed are only in `control`. */
-    struct bridged_counts entered, passed, control;
+    bool filters[2];              /* IPv4, IPv6: bridged packets pass the forward hook */
+    bool counting;                /* the counters are installed */
+    uint64_t generation;          /* changes with the nftables rules */
+    struct bridged_counts counts; /* the caller frees them */
 };
 
 #endif

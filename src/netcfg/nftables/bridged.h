@@ -8,17 +8,15 @@
 #include "netcfg/kernel/bridge_firewall.h"
 
 #define BRIDGED_TABLE "kar_bridged"
-#define BRIDGED_ENTERED "entered"
-#define BRIDGED_PASSED "passed"
-#define BRIDGED_CONTROL "control"
 
 /* For nft: replaces the table. */
 extern const char bridged_script[];
+/* The set of each counter, which a chain of the same name updates. */
+extern const char *const bridged_sets[BRIDGED_COUNTERS];
 
 struct forward_listing { /* zero at first */
     size_t ours;         /* chains of BRIDGED_TABLE */
 };
-enum { BRIDGED_CHAINS = 3 };
 
 /* Counts a listed chain in a struct forward_listing. */
 void bridged_take_chain(void *listing, struct nlmsghdr *h);

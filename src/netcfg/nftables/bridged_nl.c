@@ -18,29 +18,31 @@
  * explicit `size` it would also allocate that many buckets at once, and every listing would walk
  * them for half a millisecond. */
 #define SET(name) "set " name " { type nf_proto . ifname . ifname; flags dynamic, timeout; timeout 1h; }\n"
-#define COUNTER(name, priority, if_control) \
+#define UPDATE(name) "meta oifkind \"bridge\" update @" name " { meta nfproto . iifname . oifname counter } accept\n"
+#define COUNTERS(name, priority) \
+    SET(name) SET("syn_" name) \
+    "chain syn_" name " {\n" UPDATE("syn_" name) "}\n" \
     "chain " name " {\n" \
     "type filter hook forward priority " priority "\n" \
     "meta iifkind != \"bridge\" accept\n" \
-    "meta pkttype { broadcast, multicast } udp dport 67 " if_control \
-    "meta pkttype multicast icmpv6 type nd-neighbor-solicit ip6 saddr != :: " if_control \
+    "meta pkttype { broadcast, multicast } udp dport 67 " UPDATE(name) \
+    "meta pkttype multicast icmpv6 type nd-neighbor-solicit ip6 saddr != :: " UPDATE(name) \
     "meta pkttype { broadcast, multicast } accept\n" \
-    "meta l4proto { 1, 58 } " if_control \
+    "tcp flags & (syn | ack) == syn goto syn_" name "\n" \
     UPDATE(name) \
     "}\n"
-#define UPDATE(name) "meta oifkind \"bridge\" update @" name " { meta nfproto . iifname . oifname counter } accept\n"
 
-/* The first counter comes just after kar's own filter, whose drops are not the firewall's. */
+/* The first counters come just after kar's own filter, whose drops are not the firewall's. */
 const char bridged_script[] =
     "add table inet " BRIDGED_TABLE "\n"
     "delete table inet " BRIDGED_TABLE "\n"
     "table inet " BRIDGED_TABLE " {\n"
-    SET(BRIDGED_ENTERED) SET(BRIDGED_PASSED) SET(BRIDGED_CONTROL)
-    "chain " BRIDGED_CONTROL " {\n" UPDATE(BRIDGED_CONTROL) "}\n"
-    COUNTER(BRIDGED_ENTERED, "-8", UPDATE(BRIDGED_ENTERED))
-    COUNTER(BRIDGED_PASSED, "1000000", "goto " BRIDGED_CONTROL "\n")
+    COUNTERS("entered", "-8")
+    COUNTERS("passed", "1000000")
     "}\n";
 /* clang-format on */
+
+const char *const bridged_sets[] = {"entered", "passed", "syn_entered", "syn_passed"};
 
 enum { KEY_IN = 4, KEY_OUT = KEY_IN + IFNAME_BYTES, KEY_BYTES = KEY_OUT + IFNAME_BYTES };
 
@@ -70,7 +72,8 @@ void bridged_take_chain(void *listing, struct nlmsghdr *h)
 }
 
 /* A packet that leaves through another bridge than it came from was routed. */
-static void take_count(struct bridged_counts *l, const struct nlattr *element)
+static void take_count(
+    struct bridged_counts *l, enum bridged_counter counter, const struct nlattr *element)
 {
     const struct nlattr *key = nested(nested(element, NFTA_SET_ELEM_KEY), NFTA_DATA_VALUE);
     const struct nlattr *packets = nested(
@@ -78,8 +81,9 @@ static void take_count(struct bridged_counts *l, const struct nlattr *element)
     if (key == NULL || nla_len(key) != KEY_BYTES || packets == NULL || nla_len(packets) < 8)
         return;
     const char *k = nla_data(key);
-    struct bridged_count c = {
-        .family = k[0] == NFPROTO_IPV6 ? 6 : 4, .packets = be64toh(nla_get_u64(packets))};
+    struct bridged_count c = {.family = k[0] == NFPROTO_IPV6 ? 6 : 4,
+        .counter = counter,
+        .packets = be64toh(nla_get_u64(packets))};
     memcpy(c.bridge, k + KEY_IN, IFNAME_MAX);
     if (memcmp(k + KEY_IN, k + KEY_OUT, IFNAME_BYTES) == 0)
         VEC_PUSH(l, c);
@@ -92,7 +96,8 @@ void bridged_take_counts(void *counts, struct nlmsghdr *h)
                               : NULL;
     struct nlattr *element;
     int left;
-    if (list == NULL)
-        return;
-    nla_for_each_nested(element, list, left) take_count(counts, element);
+    const struct nlattr *set = list != NULL ? attr_of(h, NFTA_SET_ELEM_LIST_SET) : NULL;
+    for (enum bridged_counter c = 0; set != NULL && c < BRIDGED_COUNTERS; c++)
+        if (nla_strcmp(set, bridged_sets[c]) == 0)
+            nla_for_each_nested(element, list, left) take_count(counts, c, element);
 }

@@ -25,13 +25,13 @@ static void install(struct firewall_counters *c)
 {
     struct buf script = BUF_INIT;
     struct kop_result result;
-    if (c->chains.ours == BRIDGED_CHAINS || c->refused)
+    if (c->chains.ours == BRIDGED_COUNTERS || c->refused)
         return;
     buf_add_str(&script, bridged_script);
     nft_run(&script, false, &result);
     buf_done(&script);
     c->refused = result.code != 0;
-    c->chains.ours = c->refused ? c->chains.ours : BRIDGED_CHAINS;
+    c->chains.ours = c->refused ? c->chains.ours : BRIDGED_COUNTERS;
 }
 
 void firewall_counters_remove(struct firewall_counters *c, struct nft_socket *s)
@@ -43,14 +43,10 @@ void firewall_counters_remove(struct firewall_counters *c, struct nft_socket *s)
 /* In this order, a packet that is on its way between the two counters does not look dropped. */
 static int read_counts(struct nft_socket *s, struct bridge_firewall *ret)
 {
-    int r = nft_socket_list_set(
-        s, BRIDGED_TABLE, BRIDGED_ENTERED, bridged_take_counts, &ret->entered);
-    if (r == 0)
+    int r = 0;
+    for (enum bridged_counter c = 0; r == 0 && c < BRIDGED_COUNTERS; c++)
         r = nft_socket_list_set(
-            s, BRIDGED_TABLE, BRIDGED_PASSED, bridged_take_counts, &ret->passed);
-    if (r == 0)
-        r = nft_socket_list_set(
-            s, BRIDGED_TABLE, BRIDGED_CONTROL, bridged_take_counts, &ret->control);
+            s, BRIDGED_TABLE, bridged_sets[c], bridged_take_counts, &ret->counts);
     return r;
 }
 
@@ -66,14 +62,12 @@ int firewall_measure(struct firewall_counters *c, struct nft_socket *s, bool cou
         install(c);
     else if (s != NULL && r == 0)
         firewall_counters_remove(c, s);
-    ret->counting = c->chains.ours == BRIDGED_CHAINS;
+    ret->counting = c->chains.ours == BRIDGED_COUNTERS;
     if (r == 0 && ret->counting)
         r = read_counts(s, ret);
     if (r == 0)
         return 0;
-    free(ret->entered.v);
-    free(ret->passed.v);
-    free(ret->control.v);
+    free(ret->counts.v);
     return err_set(e, r == EAGAIN ? ERR_BUSY : ERR_KERNEL,
         what("cannot read the counters of bridged packets"), why("%s", nft_socket_strerror(s, r)),
         NULL);

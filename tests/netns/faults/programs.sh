@@ -21,6 +21,62 @@ stays_healthy() { # what, namespace, address
     check_none "$1" faults_shown
 }
 
+forward_rule() { on n2 iptables-legacy -A FORWARD "$@"; }
+connect_to() { on l1 timeout 0.5 bash -c ": </dev/tcp/10.2.0.2/$1"; }
+after_connecting() { # port
+    connect_to "$1" 2>/dev/null
+    node 2 switch show lan
+}
+faults_after_connecting() { # port
+    local i
+    for i in {1..8}; do connect_to "$1" 2>/dev/null; done
+    faults_shown
+}
+
+# Its rules accept pings and open connections, and both keep flowing here.
+firewall_like_ufw() { # the fault
+    local echoed=$LAB_DIR/echoed pids=() before
+    nsenter --net=/run/netns/l2 socat TCP4-LISTEN:81,fork PIPE &
+    pids+=($!)
+    forward_rule -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT
+    forward_rule -p icmp -j ACCEPT
+    wait_until connect_to 81
+    nsenter --net=/run/netns/l1 ping -i 0.05 10.2.0.2 |
+        nsenter --net=/run/netns/l1 socat - TCP4:10.2.0.2:81 >"$echoed" &
+    pids+=($!)
+    wait_until test -s "$echoed"
+
+    forward_rule -s 10.2.0.1 -p tcp --dport 82 -j DROP
+    check_none "a blocklist beside an open connection is no fault" faults_after_connecting 82
+
+    forward_rule -s 10.8.0.0/24 -j ACCEPT
+    on n2 iptables-legacy -P FORWARD DROP
+    until_none "an open connection does not hide a policy with exceptions" lacks "$1" after_connecting 81
+    sleep 3
+    check_has "nor end its fault" "$(node 2 switch show lan)" "$1"
+    forward_rule -p tcp --dport 81 -j ACCEPT
+    wait_until connect_to 81
+    until_none "a narrower rule ends it" faults_shown
+    sleep 2 && connect_to 81
+    check_none "what it leaves out is no fault then" faults_after_connecting 83
+
+    on n2 iptables-legacy -D FORWARD -s 10.8.0.0/24 -j ACCEPT
+    on n2 iptables-legacy -D FORWARD -p tcp --dport 81 -j ACCEPT
+    after_datagram() { on l1 bash -c 'echo >/dev/udp/10.2.0.2/53' && node 2 switch show lan; }
+    until_none "a policy without exceptions is found by any packet that it drops" lacks "$1" after_datagram
+    before=$(wc -l <"$echoed")
+    sleep 3
+    check_has "and stays a fault" "$(node 2 switch show lan)" "$1"
+    check "although pings and the connection pass" "$(tail -n "+$((before + 1))" "$echoed" | found -cm 5 'bytes from')" 5
+    kill "${node_pid[2]}" && wait "${node_pid[2]}" && node_start 2 && node_ready 2 && sleep 3
+    check_has "also after a restart" "$(node 2 switch show lan)" "$1"
+    kill "${pids[@]}"
+    sleep 3
+    check_has "and while the guests are silent" "$(node 2 switch show lan)" "$1"
+    on n2 iptables-legacy -P FORWARD ACCEPT
+    until_none "until the policy is lifted" faults_shown
+}
+
 firewall_rows() {
     local dropped="the firewall of n2 drops the IPv4 packets bridged by" i
     on n2 sysctl -qw net.bridge.bridge-nf-call-iptables=1 net.bridge.bridge-nf-call-ip6tables=1
@@ -57,19 +113,7 @@ firewall_rows() {
         offer="ip6tables-legacy -A FORWARD -i lan -o lan -j ACCEPT" \
         teardown="on n2 ip6tables-legacy -P FORWARD ACCEPT"
 
-    # Like ufw's rules.
-    on n2 sh -c 'iptables-legacy -A FORWARD -p icmp -j ACCEPT && iptables-legacy -P FORWARD DROP'
-    after_connecting() { on l1 timeout 0.5 bash -c ': </dev/tcp/10.2.0.2/80'; node 2 switch show lan; }
-    nsenter --net=/run/netns/l1 ping -q -i 0.2 10.2.0.2 >/dev/null &
-    until_none "pings do not hide a policy that blocks the switch" lacks "$dropped lan" after_connecting
-    sleep 3
-    check_has "nor end its fault" "$(node 2 switch show lan)" "$dropped lan"
-    check_none "although they pass" quietly on l1 ping -c 1 -w "$patience" 10.2.0.2
-    kill $!
-    kill "${node_pid[2]}" && wait "${node_pid[2]}" && node_start 2 && node_ready 2 && sleep 3
-    check_has "which a restart remembers while the guests are silent" "$(node 2 switch show lan)" "$dropped lan"
-    on n2 iptables-legacy -P FORWARD ACCEPT
-    until_none "until the policy is lifted" faults_shown
+    firewall_like_ufw "$dropped lan"
 
     on n2 sysctl -qw net.bridge.bridge-nf-call-iptables=0 net.bridge.bridge-nf-call-ip6tables=0
     until_none "without br_netfilter the counters are removed" counters_of n2

@@ -9,7 +9,7 @@
 #include "netcfg/foreign/crossing.h"
 #include "netcfg/kernel/bridge_firewall.h"
 
-static uint64_t entered, passed, digest;
+static uint64_t counters[BRIDGED_COUNTERS], digest;
 static enum truth filter_drops;
 static bool has_blocklist;
 
@@ -55,16 +55,23 @@ static int read_counters(struct kernel *k, bool count, struct bridge_firewall *r
 {
     (void)k, (void)e;
     *ret = (struct bridge_firewall){.filters = {true, true}, .counting = count};
-    VEC_PUSH(&ret->entered, ((struct bridged_count){"lan", 4, entered}));
-    VEC_PUSH(&ret->passed, ((struct bridged_count){"lan", 4, passed}));
+    for (enum bridged_counter i = 0; i < BRIDGED_COUNTERS; i++)
+        VEC_PUSH(&ret->counts, ((struct bridged_count){"lan", 4, i, counters[i]}));
     return 0;
 }
 
 static void count(uint64_t before, uint64_t after)
 {
-    entered += before;
-    passed += after;
+    counters[BRIDGED_ENTERED] += before;
+    counters[BRIDGED_PASSED] += after;
     pass(1000);
+}
+
+/* For the next measurement. */
+static void add_syn(uint64_t before, uint64_t after)
+{
+    counters[BRIDGED_SYN_ENTERED] += before;
+    counters[BRIDGED_SYN_PASSED] += after;
 }
 
 static const struct value *shown(void)
@@ -100,7 +107,7 @@ static int open_switch(void **state)
     ops.firewall = read_counters;
     ops.foreign_rules = read_rules;
     kernel->ops = &ops;
-    entered = passed = 0;
+    memset(counters, 0, sizeof(counters));
     has_blocklist = false;
     change_rules(TRUTH_NO);
     count(0, 0);
@@ -165,7 +172,7 @@ static void test_the_first_drops_count_and_outlast_other_changes_of_the_rules(vo
         count(0, 0);
         change_rules(drops);
         expect_state("no-connectivity");
-        count(1, 1);
+        add_syn(1, 1);
         expect_state("active");
     }
 }
@@ -192,7 +199,7 @@ static void test_silence_clears_only_drops_that_no_rule_certainly_explains(void 
     count(5, 0);
     pass(130000);
     expect_state("no-connectivity");
-    entered = 0; /* the counter expires */
+    counters[BRIDGED_ENTERED] = 0; /* the counter expires */
     expect_state("no-connectivity");
     change_rules(TRUTH_NO); /* the middle of a reload */
     count(0, 0);
@@ -228,6 +235,34 @@ static void test_drops_count_while_the_rules_keep_changing(void **state)
     expect_fix();
 }
 
+static void test_a_busy_connection_does_not_hide_dropped_syns(void **state)
+{
+    (void)state;
+    add_syn(1, 1); /* under the old rules */
+    change_rules(TRUTH_MAYBE);
+    count(100000, 100500);
+    for (int i = 0; i < 5; i++) {
+        add_syn(1, 0);
+        count(100000, 100000);
+    }
+    expect_text(shown(), "status/n1/state", "no-connectivity");
+    change_rules(TRUTH_MAYBE);
+    count(100000, 100000);
+    expect_state("no-connectivity");
+    add_syn(1, 1);
+    expect_state("active");
+}
+
+static void test_other_drops_of_a_policy_with_exceptions_need_silence(void **state)
+{
+    (void)state;
+    change_rules(TRUTH_MAYBE);
+    count(0, 0);
+    for (int i = 0; i < 5; i++)
+        count(100, 95);
+    expect_state("active");
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_switch, close_all)
@@ -240,6 +275,8 @@ int main(void)
         TEST(test_silence_clears_only_drops_that_no_rule_certainly_explains),
         TEST(test_a_new_switch_does_not_inherit_the_drops_of_its_name),
         TEST(test_drops_count_while_the_rules_keep_changing),
+        TEST(test_a_busy_connection_does_not_hide_dropped_syns),
+        TEST(test_other_drops_of_a_policy_with_exceptions_need_silence),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
