@@ -54,10 +54,10 @@ struct flow { /* the packets of one IP family on one switch */
     uint64_t dropped;        /* since a packet last passed */
     size_t suspects, blamed; /* count_suspects now, and at the last drop */
     time_ms first_drop, last_drop;
-    time_ms partial_at;   /* when some packets were dropped and others passed; 0: not lately */
-    bool has_passed;      /* under the present rules */
-    bool has_passed_syn;  /* the same */
-    bool has_dropped_syn; /* among `dropped` */
+    time_ms partial_at;    /* when some packets were dropped and others passed; 0: not lately */
+    time_ms syn_passed_at; /* under the present rules; 0: not lately */
+    bool has_passed;       /* under the present rules */
+    bool has_dropped_syn;  /* among `dropped` */
     bool blocked;
 };
 
@@ -124,10 +124,9 @@ static bool gauge_has_expired(const struct gauge *g)
     return g->was[0] == 0 && g->was[1] == 0;
 }
 
-/* Whether its chain drops whatever it does not accept, unlike a blocklist. */
 static bool drops_by_default(const struct objection *o)
 {
-    return objection_is_in_forward(o) && (o->rule == 0 || !o->reaches_end);
+    return objection_is_in_forward(o) && o->by_default;
 }
 
 /* The objections of the host's rules to a new TCP connection. The caller frees them. */
@@ -155,14 +154,15 @@ static size_t count_suspects(
 }
 
 /* A firewall such as ufw passes pings and open connections, which say nothing against a rule that
- * stops new ones. A dropped SYN is enough to suspect that of a chain that drops by default. */
+ * stops new ones. A chain that drops by default is suspected of that if only dropped SYNs were
+ * seen. */
 static bool stops_connections(const struct agent *a, const struct flow *f)
 {
     struct objections l = objections_to(a, host_rules_site(a, NULL).rules, f);
     bool stops = false;
     for (const struct objection *o = l.v; o < VEC_END(&l); o++)
         stops |= (o->is_certain && objection_is_in_forward(o)) ||
-                 (f->has_dropped_syn && drops_by_default(o));
+                 (f->has_dropped_syn && !f->syn_passed_at && drops_by_default(o));
     free(l.v);
     return stops;
 }
@@ -176,10 +176,12 @@ static void flow_update(
     bool mostly_dropped = passed < dropped && dropped >= BLOCKED_PACKETS;
     bool new_rules = w->rules_changed == now;
     f->has_passed &= !new_rules;
-    f->has_passed_syn = !new_rules && (f->has_passed_syn || syn.passed > 0);
+    f->syn_passed_at = syn.passed > 0 ? now : f->syn_passed_at;
+    if (new_rules || now - f->syn_passed_at > FORGET_MS) /* a reload may leave the same digest */
+        f->syn_passed_at = 0;
     f->has_dropped_syn = syn.dropped > 0 || (f->has_dropped_syn && f->dropped > 0);
     bool under_old_rules = new_rules && f->dropped == 0 && dropped > 0;
-    bool lacks_syn = passed > 0 && syn.passed == 0 && !f->has_passed_syn;
+    bool lacks_syn = passed > 0 && syn.passed == 0;
     if (under_old_rules || (lacks_syn && dropped + f->dropped > 0 && stops_connections(a, f)))
         passed = 0;
     if (passed == 0 && (f->dropped > 0 ? new_rules : dropped > 0))
@@ -276,9 +278,11 @@ static bool flows_update(struct agent *a, const struct bridge_firewall *m, time_
     }
     for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, (void **)&f);) {
         const bool was = f->blocked, was_stored = is_stored(f);
-        const struct tally syn = gauge_take(&f->syn), other = gauge_take(&f->other);
+        struct tally syn = gauge_take(&f->syn), other = gauge_take(&f->other);
+        if (!w->measured) /* the counters are from before a crash, of unknown age */
+            syn = other = (struct tally){0};
         follow_owner(a, f);
-        if (!ID_IS_ZERO(&f->owner) && w->measured) /* earlier counts are of unknown age */
+        if (!ID_IS_ZERO(&f->owner))
             flow_update(a, f, syn, other, now);
         const bool gone = gauge_has_expired(&f->syn) && gauge_has_expired(&f->other) &&
                           !is_lasting(f);

@@ -67,7 +67,8 @@ static void write_transport(
         bits_put(h, 0, (uint8_t[]){c->icmp_type, 0}, 2);
     if (c->protocol == IPPROTO_TCP || c->protocol == IPPROTO_UDP) {
         write_port(h, SPORT_AT, sport);
-        write_port(h, DPORT_AT, dport);
+        if (!c->is_to_any_port)
+            write_port(h, DPORT_AT, dport);
     }
     if (c->protocol == IPPROTO_TCP)
         bits_put(h, TCP_FLAGS_AT,

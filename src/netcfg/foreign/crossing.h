@@ -33,6 +33,7 @@ struct crossing {
     enum tracked_state state;
     enum truth has_reverse_path;
     struct mac sender;          /* of the frame on the guest's side; zero: not known */
+    bool is_to_any_port;        /* instead of `dst.port` */
     bool is_tunnel;             /* to a port that trusts its senders */
     bool is_authenticated;      /* to a port of kar that any sender may reach */
     bool is_hosts_own;          /* a rule for it names its addresses and service */
@@ -53,6 +54,7 @@ struct objection { /* a base chain that does not certainly accept a packet */
     bool reads_state; /* a rule on its way tests the tracked state */
     bool is_diverted; /* certainly, such as by destination NAT */
     bool reaches_end; /* of the base chain, and never returns from it earlier */
+    bool by_default;  /* it drops whatever it does not accept, unlike a blocklist */
     struct crossing crossing;
     const char *in, *out; /* as the chain sees them; "": none; NULL: not known */
 };

@@ -28,7 +28,8 @@ struct place {
     const struct foreign_chain *chain;
     size_t rule;
     unsigned depth;
-    bool is_certain; /* every packet that has not been dropped gets here */
+    bool is_certain;     /* every packet that has not been dropped gets here */
+    bool is_conditional; /* a test of this rule, or of a jump to it, may fail */
 };
 
 /* --- partly known values ---------------------------------------------------------------------- */
@@ -342,6 +343,7 @@ static unsigned run_verdict(struct run *r, const struct foreign_verdict *v, stru
     case ACT_RETURN:
         return RETURNS;
     case ACT_DROP:
+        r->cause->by_default |= !at.is_conditional;
         return blame(r, at, DROPS);
     case ACT_DIVERT:
         r->cause->is_diverted |= at.is_certain;
@@ -349,7 +351,8 @@ static unsigned run_verdict(struct run *r, const struct foreign_verdict *v, stru
     default:
         break;
     }
-    unsigned results = run_chain(r, (struct place){v->chain, 1, at.depth + 1, at.is_certain});
+    unsigned results = run_chain(
+        r, (struct place){v->chain, 1, at.depth + 1, at.is_certain, at.is_conditional});
     return v->action == ACT_JUMP && results & RETURNS ? (results ^ RETURNS) | CONTINUES : results;
 }
 
@@ -362,6 +365,7 @@ static unsigned run_map(
     for (size_t i = 0; i < x->set->n; i++) {
         enum truth t = element_matches(x, &x->set->v[i], regs);
         at.is_certain &= t != TRUTH_MAYBE;
+        at.is_conditional |= t == TRUTH_MAYBE;
         results |= t != TRUTH_NO ? run_verdict(r, &x->set->v[i].verdict, at) : 0;
         if (t == TRUTH_YES)
             return results;
@@ -377,6 +381,7 @@ static unsigned run_rule(struct run *r, const struct foreign_rule *rule, struct 
         const struct foreign_expr *x = &rule->v[i];
         unsigned otherwise = t == TRUTH_MAYBE ? CONTINUES : 0;
         at.is_certain &= t == TRUTH_YES;
+        at.is_conditional |= t != TRUTH_YES;
         if (x->op == OP_VERDICT_MAP)
             return run_map(r, x, &regs, at) | otherwise;
         if (x->op != OP_VERDICT)
@@ -409,6 +414,7 @@ enum truth hook_drops(const struct foreign_hook *h, struct packet_view *p, struc
 {
     struct run r = {p, ret, h->chain->table, RULES_RUN_MAX};
     unsigned results = run_chain(&r, (struct place){h->chain, 1, 0, true});
+    ret->by_default |= results & RETURNS && h->drops;
     if (results & RETURNS)
         results |= h->drops ? blame(&r, (struct place){h->chain}, DROPS) : ACCEPTS;
     return !(results & DROPS) ? TRUTH_NO : results & ACCEPTS ? TRUTH_MAYBE : TRUTH_YES;

@@ -535,7 +535,7 @@ void flow_check_bridge(
         bridge, true, .is_tenants = netstate_in_vrf(s->actual, bridge)};
     crossing_check(s->rules,
         &(struct crossing){CROSS_BRIDGED, s->actual, link, link, .family = family,
-            .protocol = IPPROTO_TCP, .has_reverse_path = TRUTH_YES},
+            .protocol = IPPROTO_TCP, .has_reverse_path = TRUTH_YES, .is_to_any_port = true},
         ret);
 }
 

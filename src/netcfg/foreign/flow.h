@@ -52,7 +52,7 @@ void flow_check(const struct flow_site *s, const struct guest_flow *f, struct ob
 /* The packets of a tunnel device from and to a remote endpoint. */
 void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, const struct ip *peer,
     enum tracked_state state, struct objections *ret);
-/* Any TCP packet between two ports of a bridge. */
+/* Any new TCP connection between two ports of a bridge. */
 void flow_check_bridge(
     const struct flow_site *s, const char *bridge, uint8_t family, struct objections *ret);
 /* The DNS queries of the host, over UDP and TCP. */

@@ -23,13 +23,15 @@ stays_healthy() { # what, namespace, address
 
 forward_rule() { on n2 iptables-legacy -A FORWARD "$@"; }
 connect_to() { on l1 timeout 0.5 bash -c ": </dev/tcp/10.2.0.2/$1"; }
-after_connecting() { # port
-    connect_to "$1" 2>/dev/null
+send_datagram() { on l1 bash -c 'echo >/dev/udp/10.2.0.2/53; sleep 0.5'; }
+switch_after() { # command…
+    "$@" 2>/dev/null
     node 2 switch show lan
 }
-faults_after_connecting() { # port
+# Tries for longer than kar needs to report a fault.
+faults_after() { # a command that takes half a second…
     local i
-    for i in {1..8}; do connect_to "$1" 2>/dev/null; done
+    for i in {1..14}; do "$@" 2>/dev/null; done
     faults_shown
 }
 
@@ -46,24 +48,26 @@ firewall_like_ufw() { # the fault
     pids+=($!)
     wait_until test -s "$echoed"
 
-    forward_rule -s 10.2.0.1 -p tcp --dport 82 -j DROP
-    check_none "a blocklist beside an open connection is no fault" faults_after_connecting 82
+    forward_rule -s 10.2.0.1 -j DROP
+    forward_rule -i lan -o lan -j ACCEPT
+    check_none "a blocklist beside an open connection is no fault" faults_after connect_to 81
+    on n2 sh -c 'iptables-legacy -D FORWARD -s 10.2.0.1 -j DROP && iptables-legacy -D FORWARD -i lan -o lan -j ACCEPT'
 
-    forward_rule -s 10.8.0.0/24 -j ACCEPT
-    on n2 iptables-legacy -P FORWARD DROP
-    until_none "an open connection does not hide a policy with exceptions" lacks "$1" after_connecting 81
+    on n2 sh -c 'iptables-legacy -N allow && iptables-legacy -A allow -s 10.8.0.0/24 -j RETURN && iptables-legacy -A allow -j DROP'
+    forward_rule -j allow
+    until_none "an open connection does not hide an allowlist" lacks "$1" switch_after connect_to 81
     sleep 3
     check_has "nor end its fault" "$(node 2 switch show lan)" "$1"
-    forward_rule -p tcp --dport 81 -j ACCEPT
+    on n2 iptables-legacy -R allow 1 -p tcp --dport 81 -j RETURN
     wait_until connect_to 81
     until_none "a narrower rule ends it" faults_shown
     sleep 2 && connect_to 81
-    check_none "what it leaves out is no fault then" faults_after_connecting 83
+    check_none "what it leaves out is no fault then" faults_after connect_to 83
+    forward_rule -i other -j ACCEPT
+    check_none "nor are stray datagrams after a change of other rules" faults_after send_datagram
 
-    on n2 iptables-legacy -D FORWARD -s 10.8.0.0/24 -j ACCEPT
-    on n2 iptables-legacy -D FORWARD -p tcp --dport 81 -j ACCEPT
-    after_datagram() { on l1 bash -c 'echo >/dev/udp/10.2.0.2/53' && node 2 switch show lan; }
-    until_none "a policy without exceptions is found by any packet that it drops" lacks "$1" after_datagram
+    on n2 sh -c 'iptables-legacy -P FORWARD DROP && iptables-legacy -D FORWARD -j allow'
+    until_none "a policy without exceptions is found by any packet that it drops" lacks "$1" switch_after send_datagram
     before=$(wc -l <"$echoed")
     sleep 3
     check_has "and stays a fault" "$(node 2 switch show lan)" "$1"
@@ -73,8 +77,10 @@ firewall_like_ufw() { # the fault
     kill "${pids[@]}"
     sleep 3
     check_has "and while the guests are silent" "$(node 2 switch show lan)" "$1"
+    node_kill 2
     on n2 iptables-legacy -P FORWARD ACCEPT
-    until_none "until the policy is lifted" faults_shown
+    node_start 2 && node_ready 2
+    until_none "until the policy is lifted, even while kard is down" faults_shown
 }
 
 firewall_rows() {

@@ -263,6 +263,22 @@ static void test_other_drops_of_a_policy_with_exceptions_need_silence(void **sta
     expect_state("active");
 }
 
+static void test_a_syn_that_passed_during_a_reload_hides_no_later_drops(void **state)
+{
+    (void)state;
+    for (enum truth drops = TRUTH_MAYBE; drops <= TRUTH_YES; drops++) {
+        change_rules(drops);
+        count(0, 0);
+        add_syn(1, 1);
+        pass(drops == TRUTH_YES ? 1000 : 130000);
+        for (int i = 0; i < 5; i++) {
+            add_syn(1, 0);
+            count(100, 100);
+        }
+        expect_state("no-connectivity");
+    }
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_switch, close_all)
@@ -277,6 +293,7 @@ int main(void)
         TEST(test_drops_count_while_the_rules_keep_changing),
         TEST(test_a_busy_connection_does_not_hide_dropped_syns),
         TEST(test_other_drops_of_a_policy_with_exceptions_need_silence),
+        TEST(test_a_syn_that_passed_during_a_reload_hides_no_later_drops),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
