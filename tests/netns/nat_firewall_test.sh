@@ -196,8 +196,12 @@ scenario_ufw() {
     closed_by_default "ufw " ufw_reload "DHCP, DNS, NAT, forwards"
     serve far 81
     on n1 sh -c 'ufw route prepend deny to 203.0.113.254 port 80,81 proto tcp' >/dev/null
-    on n1 sh -c "$(node 1 why a 203.0.113.254 80 -o json | gojq -r '.steps[.broken].reason.fix')" >/dev/null
-    check "ufw: the fix of a trace overtakes a deny rule" "$(ask a 203.0.113.254 80)" "far 203.0.113.1"
+    local fix
+    fix=$(node 1 why a 203.0.113.254 80 -o json | gojq -r '.steps[.broken].reason.fix')
+    on n1 sh -c "ufw route prepend deny ${fix##* allow }" >/dev/null
+    check "ufw: a second rule denies exactly what the fix allows" $? 0
+    on n1 sh -c "$fix" >/dev/null
+    check "ufw: the fix of a trace overtakes both" "$(ask a 203.0.113.254 80)" "far 203.0.113.1"
     check_none "ufw: only for that service" answering a 203.0.113.254,81
     on n1 sh -c 'ufw route delete deny to 203.0.113.254 port 80,81 proto tcp' >/dev/null
 

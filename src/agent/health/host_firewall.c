@@ -38,7 +38,7 @@ struct flow_key {
     uint8_t family;
 };
 
-struct gauge {              /* a counter before the firewall, and its counterpart after it */
+struct gauge {              /* the two counters of an enum bridged_gauge */
     uint64_t was[2], is[2]; /* at the last measurement, and at this one */
     uint64_t lead;          /* packets that only the second has counted so far */
 };
@@ -50,12 +50,12 @@ struct tally { /* since the last measurement */
 struct flow { /* the packets of one IP family on one switch */
     struct flow_key key;
     object_id owner; /* zero: the bridge is not kar's, or these packets were routed */
-    struct gauge syn, other;
+    struct gauge gauges[BRIDGED_GAUGES];
     uint64_t dropped;        /* since a packet last passed */
     size_t suspects, blamed; /* count_suspects now, and at the last drop */
     time_ms first_drop, last_drop;
     time_ms partial_at;    /* when some packets were dropped and others passed; 0: not lately */
-    time_ms syn_passed_at; /* under the present rules; 0: not lately */
+    time_ms syn_passed_at; /* 0: not lately, or before a chain dropped by default */
     bool has_passed;       /* under the present rules */
     bool has_dropped_syn;  /* among `dropped` */
     bool blocked;
@@ -98,8 +98,10 @@ static void follow_owner(const struct agent *a, struct flow *f)
     const bool is_filtered = a->host_firewall->last.filters[f->key.family == 6];
     const object_id owner = bridge && bridge->ours && is_filtered ? bridge->owner
                                                                   : (object_id){{0}};
+    struct flow fresh = {f->key, owner};
+    memcpy(fresh.gauges, f->gauges, sizeof(f->gauges));
     if (!ID_EQ(&f->owner, &owner))
-        *f = (struct flow){f->key, owner, f->syn, f->other};
+        *f = fresh;
 }
 
 /* A counter restarts from zero when it has expired or was installed again. */
@@ -119,14 +121,37 @@ static struct tally gauge_take(struct gauge *g)
     return (struct tally){passed, entered > passed ? entered - passed : 0};
 }
 
-static bool gauge_has_expired(const struct gauge *g)
+static bool has_expired(const struct flow *f)
 {
-    return g->was[0] == 0 && g->was[1] == 0;
+    for (size_t i = 0; i < BRIDGED_GAUGES; i++)
+        if (f->gauges[i].was[0] > 0 || f->gauges[i].was[1] > 0)
+            return false;
+    return true;
+}
+
+/* Without an address on the bridge, the host has no route to its guests. */
+static enum truth has_reverse_path(const struct netstate *s, const struct flow_key *key)
+{
+    ROWS_OF_LINK(s->addrs, i, key->bridge)
+    {
+        const struct ip *ip = &s->addrs.v[i].prefix.ip;
+        if (ip->family == key->family && !ip_is_link_local(ip))
+            return TRUTH_YES;
+    }
+    return TRUTH_NO;
 }
 
 static bool drops_by_default(const struct objection *o)
 {
     return objection_is_in_forward(o) && o->by_default;
+}
+
+static bool any_drops_by_default(const struct objections *l)
+{
+    for (const struct objection *o = l->v; o < VEC_END(l); o++)
+        if (drops_by_default(o))
+            return true;
+    return false;
 }
 
 /* The objections of the host's rules to a new TCP connection. The caller frees them. */
@@ -136,7 +161,8 @@ static struct objections objections_to(
     struct flow_site site = host_rules_site(a, converge_last_actual(a));
     struct objections l = {0};
     site.rules = rules;
-    flow_check_bridge(&site, f->key.bridge, f->key.family, &l);
+    flow_check_bridge(
+        &site, f->key.bridge, f->key.family, has_reverse_path(site.actual, &f->key), &l);
     return l;
 }
 
@@ -147,37 +173,45 @@ static size_t count_suspects(
     struct objections l = objections_to(a, rules, f);
     size_t n = 0;
     for (const struct objection *o = l.v; o < VEC_END(&l) && n != NO_DOUBT; o++)
-        if (objection_is_in_forward(o))
-            n = o->is_certain ? NO_DOUBT : n + 1;
+        n = o->is_certain ? NO_DOUBT : n + objection_is_in_forward(o);
     free(l.v);
     return n;
 }
 
+static bool has_default_drop(
+    const struct agent *a, const struct foreign_rules *rules, const struct flow *f)
+{
+    struct objections l = objections_to(a, rules, f);
+    const bool has = any_drops_by_default(&l);
+    free(l.v);
+    return has;
+}
+
 /* A firewall such as ufw passes pings and open connections, which say nothing against a rule that
- * stops new ones. A chain that drops by default is suspected of that if only dropped SYNs were
- * seen. */
+ * stops new ones. A chain with exceptions is suspected of that if all recent SYNs were dropped. */
 static bool stops_connections(const struct agent *a, const struct flow *f)
 {
-    struct objections l = objections_to(a, host_rules_site(a, NULL).rules, f);
-    bool stops = false;
-    for (const struct objection *o = l.v; o < VEC_END(&l); o++)
-        stops |= (o->is_certain && objection_is_in_forward(o)) ||
-                 (f->has_dropped_syn && !f->syn_passed_at && drops_by_default(o));
-    free(l.v);
-    return stops;
+    const struct foreign_rules *rules = host_rules_site(a, NULL).rules;
+    return count_suspects(a, rules, f) == NO_DOUBT ||
+           (f->has_dropped_syn && !f->syn_passed_at && has_default_drop(a, rules, f));
 }
 
 static void flow_update(
-    const struct agent *a, struct flow *f, struct tally syn, struct tally other, time_ms now)
+    const struct agent *a, struct flow *f, const struct tally *tallies, time_ms now)
 {
     const struct host_firewall *w = a->host_firewall;
-    uint64_t passed = syn.passed + other.passed;
-    const uint64_t dropped = syn.dropped + other.dropped;
+    const struct tally syn = tallies[BRIDGED_SYN], other = tallies[BRIDGED_OTHER];
+    uint64_t passed = syn.passed + other.passed, dropped = syn.dropped + other.dropped;
+    /* These may be kar's own drops, or of packets for the host. */
+    if (tallies[BRIDGED_PREROUTING].dropped > 0 &&
+        count_suspects(a, host_rules_site(a, NULL).rules, f) == NO_DOUBT)
+        dropped += tallies[BRIDGED_PREROUTING].dropped;
     bool mostly_dropped = passed < dropped && dropped >= BLOCKED_PACKETS;
     bool new_rules = w->rules_changed == now;
     f->has_passed &= !new_rules;
     f->syn_passed_at = syn.passed > 0 ? now : f->syn_passed_at;
-    if (new_rules || now - f->syn_passed_at > FORGET_MS) /* a reload may leave the same digest */
+    if (now - f->syn_passed_at > FORGET_MS || (f->syn_passed_at && w->rules_read == now &&
+                                                  !has_default_drop(a, host_rules_previous(a), f)))
         f->syn_passed_at = 0;
     f->has_dropped_syn = syn.dropped > 0 || (f->has_dropped_syn && f->dropped > 0);
     bool under_old_rules = new_rules && f->dropped == 0 && dropped > 0;
@@ -272,20 +306,19 @@ static bool flows_update(struct agent *a, const struct bridge_firewall *m, time_
     struct host_firewall *w = a->host_firewall;
     struct flow *f;
     bool news = false, has_new_record = false;
-    for (const struct bridged_count *c = m->counts.v; c < VEC_END(&m->counts); c++) {
-        f = flow_of(w, c->bridge, c->family);
-        (c->counter >= BRIDGED_SYN_ENTERED ? &f->syn : &f->other)->is[c->counter % 2] = c->packets;
-    }
+    for (const struct bridged_count *c = m->counts.v; c < VEC_END(&m->counts); c++)
+        flow_of(w, c->bridge, c->family)->gauges[c->gauge].is[c->has_passed] = c->packets;
     for (size_t i = 0; map_each(&w->flows, &i, NULL, NULL, (void **)&f);) {
         const bool was = f->blocked, was_stored = is_stored(f);
-        struct tally syn = gauge_take(&f->syn), other = gauge_take(&f->other);
+        struct tally tallies[BRIDGED_GAUGES];
+        for (size_t k = 0; k < BRIDGED_GAUGES; k++)
+            tallies[k] = gauge_take(&f->gauges[k]);
         if (!w->measured) /* the counters are from before a crash, of unknown age */
-            syn = other = (struct tally){0};
+            memset(tallies, 0, sizeof(tallies));
         follow_owner(a, f);
         if (!ID_IS_ZERO(&f->owner))
-            flow_update(a, f, syn, other, now);
-        const bool gone = gauge_has_expired(&f->syn) && gauge_has_expired(&f->other) &&
-                          !is_lasting(f);
+            flow_update(a, f, tallies, now);
+        const bool gone = has_expired(f) && !is_lasting(f);
         news |= was != f->blocked || (was && (gone || w->rules_changed == now));
         has_new_record |= was_stored != is_stored(f);
         if (gone)
@@ -361,9 +394,7 @@ static bool host_firewall_work(struct agent *a)
 /* The counters have shown that one of the suspects drops. A blocklist is the last to be opened. */
 static void blame_suspects(struct objections *l)
 {
-    bool has_default = false;
-    for (const struct objection *o = l->v; o < VEC_END(l); o++)
-        has_default |= drops_by_default(o);
+    const bool has_default = any_drops_by_default(l);
     for (struct objection *o = l->v; o < VEC_END(l); o++)
         o->is_certain |= has_default ? drops_by_default(o) : objection_is_in_forward(o);
 }
@@ -373,10 +404,14 @@ static struct fix *accept_rules(const struct agent *a, const struct flow *f, str
 {
     const struct flow_site site = host_rules_site(a, converge_last_actual(a));
     const struct object *o = intent_get(site.in, &f->owner);
-    struct objections l = {0}, others = {0};
-    flow_check_bridge(&site, f->key.bridge, f->key.family, &l);
+    struct flow_key key = f->key;
+    key.family = key.family == 4 ? 6 : 4;
+    const struct flow *twin = map_get(&a->host_firewall->flows, &key, sizeof(key));
+    struct objections l = objections_to(a, site.rules, f), others = {0};
     size_t suspects = count_suspects(a, site.rules, f);
-    flow_check_bridge(&site, f->key.bridge, f->key.family == 4 ? 6 : 4, &others);
+    /* A reverse path filter is lifted only for a family that the guests use. */
+    flow_check_bridge(&site, key.bridge, key.family,
+        twin && twin->dropped > 0 ? has_reverse_path(site.actual, &key) : TRUTH_YES, &others);
     if (switch_has_subnet(o) || switch_has_service_link(o))
         router_services_check(&site, o, &others, &(struct err_text){{0}});
     if (suspects != NO_DOUBT)
@@ -406,7 +441,7 @@ static void host_firewall_judge(struct agent *a)
             err_set(&e, ERR_BLOCKED,
                 what("the firewall of %s drops the IPv%u packets bridged by %s", a->node, family,
                     f->key.bridge),
-                why("br_netfilter sends bridged packets through the host's forward chains, which "
+                why("br_netfilter sends bridged packets through the host's IP chains, which "
                     "drop these; a common cause is the start of Docker"),
                 accept_rules(a, f, &rules));
             health_note(a, &f->owner, OBJ_NO_CONNECTIVITY, &e);

@@ -247,7 +247,7 @@ static void add_bridged(const struct flow_site *site, struct objections *ret)
         for (uint8_t family = 4;
              l->ours && netif_is_tunnel(l) && netif_name(l, NA_MASTER)[0] && family <= 6;
              family += 2)
-            flow_check_bridge(site, netif_name(l, NA_MASTER), family, ret);
+            flow_check_bridge(site, netif_name(l, NA_MASTER), family, TRUTH_YES, ret);
 }
 
 /* Adds to `blocked`, as status/blocked_ports.h describes it. */

@@ -528,14 +528,14 @@ void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, co
     cross(&d, c, CROSS_FROM_HOST, underlay, underlay);
 }
 
-void flow_check_bridge(
-    const struct flow_site *s, const char *bridge, uint8_t family, struct objections *ret)
+void flow_check_bridge(const struct flow_site *s, const char *bridge, uint8_t family,
+    enum truth has_reverse_path, struct objections *ret)
 {
     const struct crossing_link link = {
         bridge, true, .is_tenants = netstate_in_vrf(s->actual, bridge)};
     crossing_check(s->rules,
         &(struct crossing){CROSS_BRIDGED, s->actual, link, link, .family = family,
-            .protocol = IPPROTO_TCP, .has_reverse_path = TRUTH_YES, .is_to_any_port = true},
+            .protocol = IPPROTO_TCP, .has_reverse_path = has_reverse_path, .is_to_any_port = true},
         ret);
 }
 

@@ -53,8 +53,8 @@ void flow_check(const struct flow_site *s, const struct guest_flow *f, struct ob
 void flow_check_tunnel(const struct flow_site *s, const struct netif *tunnel, const struct ip *peer,
     enum tracked_state state, struct objections *ret);
 /* Any new TCP connection between two ports of a bridge. */
-void flow_check_bridge(
-    const struct flow_site *s, const char *bridge, uint8_t family, struct objections *ret);
+void flow_check_bridge(const struct flow_site *s, const char *bridge, uint8_t family,
+    enum truth has_reverse_path, struct objections *ret);
 /* The DNS queries of the host, over UDP and TCP. */
 void flow_check_query(const struct flow_site *s, const struct ip *server, struct objections *ret);
 /* The certain objections to a packet for the host that it would accept as new. */

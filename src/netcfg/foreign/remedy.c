@@ -348,12 +348,12 @@ static void open_ufw(struct script *s, const struct objection *o, const struct o
             x->port ? TEXT(" %s %s port %u proto %s", x->is_source_port ? "from" : "to",
                           x->dst[0] ? x->dst : "any", x->port, PROTOCOL_OF(x))
                     : "");
-    /* To overtake the operator's rules. ufw skips a rule that it has at any position. */
+    add_command(s, TEXT("%s %s", ufw, rule.s));
+    /* To overtake the operator's rules. ufw does not prepend a rule that it has at any position,
+     * even with another action, which only adding it replaces. */
     if (strstr(o->chain->name, "-user-") != NULL) {
         add_command(s, TEXT("%s delete %s", ufw, rule.s));
         add_command(s, TEXT("%s prepend %s", ufw, rule.s));
-    } else {
-        add_command(s, TEXT("%s %s", ufw, rule.s));
     }
 }
 

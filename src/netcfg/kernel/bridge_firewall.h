@@ -1,6 +1,6 @@
 /* bridge_firewall.h: what the host's IP firewall does to bridged packets.
  *
- * With br_netfilter they pass the forward hook, like routed ones. Counters before and after the
+ * With br_netfilter they pass the IP hooks, like routed ones. Counters before and after the
  * firewall show its verdicts, whether it uses nftables, iptables-nft or iptables-legacy. */
 #ifndef KAR_NETCFG_BRIDGE_FIREWALL_H
 #define KAR_NETCFG_BRIDGE_FIREWALL_H
@@ -9,20 +9,18 @@
 
 #include "base/addr.h"
 
-/* Each counter before the firewall is followed by its counterpart after it. The first two count
- * DHCP, neighbour solicitations, and all unicast but a TCP SYN. */
-enum bridged_counter {
-    BRIDGED_ENTERED,
-    BRIDGED_PASSED,
-    BRIDGED_SYN_ENTERED,
-    BRIDGED_SYN_PASSED,
-    BRIDGED_COUNTERS
+enum bridged_gauge {    /* a counter before a hook's chains, and one after them */
+    BRIDGED_SYN,        /* forward: TCP SYNs */
+    BRIDGED_OTHER,      /* forward: other unicast, DHCP and neighbour solicitations */
+    BRIDGED_PREROUTING, /* both kinds, without open TCP connections; also packets for the host */
+    BRIDGED_GAUGES
 };
 
 struct bridged_count {
     char bridge[IFNAME_BYTES];
     uint8_t family;
-    enum bridged_counter counter;
+    enum bridged_gauge gauge;
+    bool has_passed; /* it is the second counter */
     uint64_t packets;
 };
 

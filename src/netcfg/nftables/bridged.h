@@ -11,8 +11,9 @@
 
 /* For nft: replaces the table. */
 extern const char bridged_script[];
-/* The set of each counter, which a chain of the same name updates. */
-extern const char *const bridged_sets[BRIDGED_COUNTERS];
+/* Two for each gauge, in its order. A chain of the same name updates each. */
+enum { BRIDGED_SETS = 2 * BRIDGED_GAUGES };
+extern const char *const bridged_sets[BRIDGED_SETS];
 
 struct forward_listing { /* zero at first */
     size_t ours;         /* chains of BRIDGED_TABLE */

@@ -18,31 +18,36 @@
  * explicit `size` it would also allocate that many buckets at once, and every listing would walk
  * them for half a millisecond. */
 #define SET(name) "set " name " { type nf_proto . ifname . ifname; flags dynamic, timeout; timeout 1h; }\n"
-#define UPDATE(name) "meta oifkind \"bridge\" update @" name " { meta nfproto . iifname . oifname counter } accept\n"
-#define COUNTERS(name, priority) \
-    SET(name) SET("syn_" name) \
-    "chain syn_" name " {\n" UPDATE("syn_" name) "}\n" \
+#define BRIDGED(name) "meta oifkind \"bridge\" update @" name " { meta nfproto . iifname . oifname counter } accept\n"
+#define RECEIVED(name) "update @" name " { meta nfproto . iifname . iifname counter } accept\n"
+#define BASE_CHAIN(name, hook, priority, if_tcp, update) \
     "chain " name " {\n" \
-    "type filter hook forward priority " priority "\n" \
+    "type filter hook " hook " priority " priority "\n" \
     "meta iifkind != \"bridge\" accept\n" \
-    "meta pkttype { broadcast, multicast } udp dport 67 " UPDATE(name) \
-    "meta pkttype multicast icmpv6 type nd-neighbor-solicit ip6 saddr != :: " UPDATE(name) \
+    "meta pkttype { broadcast, multicast } udp dport 67 " update \
+    "meta pkttype multicast icmpv6 type nd-neighbor-solicit ip6 saddr != :: " update \
     "meta pkttype { broadcast, multicast } accept\n" \
-    "tcp flags & (syn | ack) == syn goto syn_" name "\n" \
-    UPDATE(name) \
+    if_tcp "\n" \
+    update \
     "}\n"
+#define COUNTERS(name, prerouting, forward) \
+    SET(name) SET("syn_" name) SET("pre_" name) \
+    "chain syn_" name " {\n" BRIDGED("syn_" name) "}\n" \
+    BASE_CHAIN(name, "forward", forward, "tcp flags & (syn | ack) == syn goto syn_" name, BRIDGED(name)) \
+    BASE_CHAIN("pre_" name, "prerouting", prerouting, "tcp flags & (syn | ack) != syn accept", RECEIVED("pre_" name))
 
-/* The first counters come just after kar's own filter, whose drops are not the firewall's. */
+/* The first counters come just after reassembly, and after kar's own filter in forward. */
 const char bridged_script[] =
     "add table inet " BRIDGED_TABLE "\n"
     "delete table inet " BRIDGED_TABLE "\n"
     "table inet " BRIDGED_TABLE " {\n"
-    COUNTERS("entered", "-8")
-    COUNTERS("passed", "1000000")
+    COUNTERS("entered", "-399", "-8")
+    COUNTERS("passed", "1000000", "1000000")
     "}\n";
 /* clang-format on */
 
-const char *const bridged_sets[] = {"entered", "passed", "syn_entered", "syn_passed"};
+const char *const bridged_sets[] = {
+    "syn_entered", "syn_passed", "entered", "passed", "pre_entered", "pre_passed"};
 
 enum { KEY_IN = 4, KEY_OUT = KEY_IN + IFNAME_BYTES, KEY_BYTES = KEY_OUT + IFNAME_BYTES };
 
@@ -72,8 +77,7 @@ void bridged_take_chain(void *listing, struct nlmsghdr *h)
 }
 
 /* A packet that leaves through another bridge than it came from was routed. */
-static void take_count(
-    struct bridged_counts *l, enum bridged_counter counter, const struct nlattr *element)
+static void take_count(struct bridged_counts *l, size_t set, const struct nlattr *element)
 {
     const struct nlattr *key = nested(nested(element, NFTA_SET_ELEM_KEY), NFTA_DATA_VALUE);
     const struct nlattr *packets = nested(
@@ -82,7 +86,8 @@ static void take_count(
         return;
     const char *k = nla_data(key);
     struct bridged_count c = {.family = k[0] == NFPROTO_IPV6 ? 6 : 4,
-        .counter = counter,
+        .gauge = (enum bridged_gauge)(set / 2),
+        .has_passed = set % 2,
         .packets = be64toh(nla_get_u64(packets))};
     memcpy(c.bridge, k + KEY_IN, IFNAME_MAX);
     if (memcmp(k + KEY_IN, k + KEY_OUT, IFNAME_BYTES) == 0)
@@ -97,7 +102,7 @@ void bridged_take_counts(void *counts, struct nlmsghdr *h)
     struct nlattr *element;
     int left;
     const struct nlattr *set = list != NULL ? attr_of(h, NFTA_SET_ELEM_LIST_SET) : NULL;
-    for (enum bridged_counter c = 0; set != NULL && c < BRIDGED_COUNTERS; c++)
-        if (nla_strcmp(set, bridged_sets[c]) == 0)
-            nla_for_each_nested(element, list, left) take_count(counts, c, element);
+    for (size_t i = 0; set != NULL && i < BRIDGED_SETS; i++)
+        if (nla_strcmp(set, bridged_sets[i]) == 0)
+            nla_for_each_nested(element, list, left) take_count(counts, i, element);
 }

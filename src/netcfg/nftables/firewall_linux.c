@@ -25,13 +25,13 @@ static void install(struct firewall_counters *c)
 {
     struct buf script = BUF_INIT;
     struct kop_result result;
-    if (c->chains.ours == BRIDGED_COUNTERS || c->refused)
+    if (c->chains.ours == BRIDGED_SETS || c->refused)
         return;
     buf_add_str(&script, bridged_script);
     nft_run(&script, false, &result);
     buf_done(&script);
     c->refused = result.code != 0;
-    c->chains.ours = c->refused ? c->chains.ours : BRIDGED_COUNTERS;
+    c->chains.ours = c->refused ? c->chains.ours : BRIDGED_SETS;
 }
 
 void firewall_counters_remove(struct firewall_counters *c, struct nft_socket *s)
@@ -44,9 +44,9 @@ void firewall_counters_remove(struct firewall_counters *c, struct nft_socket *s)
 static int read_counts(struct nft_socket *s, struct bridge_firewall *ret)
 {
     int r = 0;
-    for (enum bridged_counter c = 0; r == 0 && c < BRIDGED_COUNTERS; c++)
+    for (size_t i = 0; r == 0 && i < BRIDGED_SETS; i++)
         r = nft_socket_list_set(
-            s, BRIDGED_TABLE, bridged_sets[c], bridged_take_counts, &ret->counts);
+            s, BRIDGED_TABLE, bridged_sets[i], bridged_take_counts, &ret->counts);
     return r;
 }
 
@@ -62,7 +62,7 @@ int firewall_measure(struct firewall_counters *c, struct nft_socket *s, bool cou
         install(c);
     else if (s != NULL && r == 0)
         firewall_counters_remove(c, s);
-    ret->counting = c->chains.ours == BRIDGED_COUNTERS;
+    ret->counting = c->chains.ours == BRIDGED_SETS;
     if (r == 0 && ret->counting)
         r = read_counts(s, ret);
     if (r == 0)

@@ -22,16 +22,17 @@ stays_healthy() { # what, namespace, address
 }
 
 forward_rule() { on n2 iptables-legacy -A FORWARD "$@"; }
-connect_to() { on l1 timeout 0.5 bash -c ": </dev/tcp/10.2.0.2/$1"; }
+connect_to() { on l1 timeout 0.5 bash -c ": </dev/tcp/10.2.0.2/$1" 2>/dev/null; }
 send_datagram() { on l1 bash -c 'echo >/dev/udp/10.2.0.2/53; sleep 0.5'; }
+send_forged() { on l1 ping -q -c 1 -W 0.5 -I fd00:7::1 fd00:2::2 >/dev/null; }
 switch_after() { # command…
-    "$@" 2>/dev/null
+    "$@"
     node 2 switch show lan
 }
 # Tries for longer than kar needs to report a fault.
 faults_after() { # a command that takes half a second…
     local i
-    for i in {1..14}; do "$@" 2>/dev/null; done
+    for i in {1..14}; do "$@"; done
     faults_shown
 }
 
@@ -110,6 +111,23 @@ firewall_rows() {
         cause="the firewall of n2 drops the IPv6 packets bridged by lan" \
         metric='^kar_object_not_active.*"lan"' alert=KarObjectDown \
         offer="nft insert rule inet host pass 'iifname \"lan\" oifname \"lan\" accept'"
+
+    # Like firewalld's IPv6_rpfilter. It drops before the forward hook, as n2 has no route to the guests.
+    on n2 nft 'table inet reverse { chain pre { type filter hook prerouting priority 10; }; }'
+    fault firewall_reverse_path packets="l1 fd00:2::2" why=l2 \
+        inject='on n2 nft "add rule inet reverse pre icmpv6 type nd-neighbor-solicit accept;
+            add rule inet reverse pre meta nfproto ipv6 fib saddr . iif oif missing drop"' \
+        cause="the firewall of n2 drops the IPv6 packets bridged by lan" \
+        metric='^kar_object_not_active.*"lan"' alert=KarObjectDown \
+        offer="sysctl net.bridge.bridge-nf-call-ip6tables=0"
+    must 1 switch set lan --address n2=fd00:2::102/64
+    until_none "the host gets a route to the guests" quietly on l1 ping -c 1 -W 1 fd00:2::102
+    on n2 sysctl -qw net.bridge.bridge-nf-call-ip6tables=1
+    ip -n l1 address add fd00:7::1/128 dev eth0 nodad
+    check_none "then the drops of forged addresses are no fault" faults_after send_forged
+    ip -n l1 address delete fd00:7::1/128 dev eth0
+    on n2 nft delete table inet reverse
+    must 1 switch set lan --unset address
 
     # Guests that do not know each other yet send only multicast.
     fault firewall_discovery packets="l1 fd00:2::2" why=l2 \

@@ -9,7 +9,7 @@
 #include "netcfg/foreign/crossing.h"
 #include "netcfg/kernel/bridge_firewall.h"
 
-static uint64_t counters[BRIDGED_COUNTERS], digest;
+static uint64_t counters[BRIDGED_GAUGES][2], digest;
 static enum truth filter_drops;
 static bool has_blocklist;
 
@@ -55,23 +55,24 @@ static int read_counters(struct kernel *k, bool count, struct bridge_firewall *r
 {
     (void)k, (void)e;
     *ret = (struct bridge_firewall){.filters = {true, true}, .counting = count};
-    for (enum bridged_counter i = 0; i < BRIDGED_COUNTERS; i++)
-        VEC_PUSH(&ret->counts, ((struct bridged_count){"lan", 4, i, counters[i]}));
+    for (enum bridged_gauge g = 0; g < BRIDGED_GAUGES; g++)
+        for (int i = 0; i < 2; i++)
+            VEC_PUSH(&ret->counts, ((struct bridged_count){"lan", 4, g, i, counters[g][i]}));
     return 0;
 }
 
 static void count(uint64_t before, uint64_t after)
 {
-    counters[BRIDGED_ENTERED] += before;
-    counters[BRIDGED_PASSED] += after;
+    counters[BRIDGED_OTHER][0] += before;
+    counters[BRIDGED_OTHER][1] += after;
     pass(1000);
 }
 
 /* For the next measurement. */
 static void add_syn(uint64_t before, uint64_t after)
 {
-    counters[BRIDGED_SYN_ENTERED] += before;
-    counters[BRIDGED_SYN_PASSED] += after;
+    counters[BRIDGED_SYN][0] += before;
+    counters[BRIDGED_SYN][1] += after;
 }
 
 static const struct value *shown(void)
@@ -199,7 +200,7 @@ static void test_silence_clears_only_drops_that_no_rule_certainly_explains(void 
     count(5, 0);
     pass(130000);
     expect_state("no-connectivity");
-    counters[BRIDGED_ENTERED] = 0; /* the counter expires */
+    counters[BRIDGED_OTHER][0] = 0; /* the counter expires */
     expect_state("no-connectivity");
     change_rules(TRUTH_NO); /* the middle of a reload */
     count(0, 0);
@@ -279,6 +280,30 @@ static void test_a_syn_that_passed_during_a_reload_hides_no_later_drops(void **s
     }
 }
 
+static void test_another_change_of_the_rules_does_not_discredit_an_allowlist(void **state)
+{
+    (void)state;
+    change_rules(TRUTH_MAYBE);
+    count(0, 0);
+    add_syn(1, 1);
+    count(100, 100);
+    change_rules(TRUTH_MAYBE);
+    for (int i = 0; i < 5; i++) {
+        add_syn(1, 0);
+        count(100, 100);
+    }
+    expect_state("active");
+}
+
+static void test_drops_in_prerouting_need_a_rule_that_certainly_explains_them(void **state)
+{
+    (void)state;
+    change_rules(TRUTH_MAYBE);
+    count(0, 0);
+    counters[BRIDGED_PREROUTING][0] += 5;
+    expect_state("active");
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_switch, close_all)
@@ -294,6 +319,8 @@ int main(void)
         TEST(test_a_busy_connection_does_not_hide_dropped_syns),
         TEST(test_other_drops_of_a_policy_with_exceptions_need_silence),
         TEST(test_a_syn_that_passed_during_a_reload_hides_no_later_drops),
+        TEST(test_another_change_of_the_rules_does_not_discredit_an_allowlist),
+        TEST(test_drops_in_prerouting_need_a_rule_that_certainly_explains_them),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
