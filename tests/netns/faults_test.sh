@@ -4,7 +4,7 @@
 #     faults_test.sh [GROUP [ROW…]]     # without a group: all of them
 #
 # test: netns 40s 25% tunnels
-# test.all: netnslong 160s 60%
+# test.all: netnslong 230s 60%
 # needs: bond br_netfilter vlan
 # packages: prometheus
 here=$(dirname "$0")

@@ -17,7 +17,8 @@
 
 enum {
     /* A switch is blocked when this many packets were dropped and none has passed for this long.
-     * One packet suffices if none has passed under the present rules. */
+     * One packet suffices if none has passed under the present rules, except in prerouting, which
+     * also sees stray packets of the uplink. */
     BLOCKED_PACKETS = 3,
     BLOCKED_MS = 1500,
     /* Drops are forgotten after this time without another one, unless a rule certainly explains
@@ -54,10 +55,11 @@ struct flow { /* the packets of one IP family on one switch */
     uint64_t dropped;        /* since a packet last passed */
     size_t suspects, blamed; /* count_suspects now, and at the last drop */
     time_ms first_drop, last_drop;
-    time_ms partial_at;    /* when some packets were dropped and others passed; 0: not lately */
-    time_ms syn_passed_at; /* 0: not lately, or before a chain dropped by default */
-    bool has_passed;       /* under the present rules */
-    bool has_dropped_syn;  /* among `dropped` */
+    time_ms partial_at;     /* when some packets were dropped and others passed; 0: not lately */
+    time_ms syn_passed_at;  /* 0: not lately, or before a chain dropped by default */
+    bool has_passed;        /* under the present rules */
+    bool has_dropped_syn;   /* among `dropped` */
+    bool has_dropped_early; /* in prerouting; the same */
     bool blocked;
 };
 
@@ -129,13 +131,16 @@ static bool has_expired(const struct flow *f)
     return true;
 }
 
-/* Without an address on the bridge, the host has no route to its guests. */
-static enum truth has_reverse_path(const struct netstate *s, const struct flow_key *key)
+/* Without an address on the bridge, the host probably has no route to the guests' addresses. A
+ * reverse path filter matters only if they use some. `f` may be NULL. */
+static enum truth has_reverse_path(const struct netstate *s, const struct flow *f)
 {
-    ROWS_OF_LINK(s->addrs, i, key->bridge)
+    if (!f || (f->gauges[BRIDGED_PREROUTING].was[0] == 0 && !f->has_dropped_early))
+        return TRUTH_YES;
+    ROWS_OF_LINK(s->addrs, i, f->key.bridge)
     {
         const struct ip *ip = &s->addrs.v[i].prefix.ip;
-        if (ip->family == key->family && !ip_is_link_local(ip))
+        if (ip->family == f->key.family && !ip_is_link_local(ip))
             return TRUTH_YES;
     }
     return TRUTH_NO;
@@ -161,8 +166,8 @@ static struct objections objections_to(
     struct flow_site site = host_rules_site(a, converge_last_actual(a));
     struct objections l = {0};
     site.rules = rules;
-    flow_check_bridge(
-        &site, f->key.bridge, f->key.family, has_reverse_path(site.actual, &f->key), &l);
+    flow_check_bridge(&site, f->key.bridge, f->key.family,
+        f->has_dropped_early ? has_reverse_path(site.actual, f) : TRUTH_YES, &l);
     return l;
 }
 
@@ -202,10 +207,11 @@ static void flow_update(
     const struct host_firewall *w = a->host_firewall;
     const struct tally syn = tallies[BRIDGED_SYN], other = tallies[BRIDGED_OTHER];
     uint64_t passed = syn.passed + other.passed, dropped = syn.dropped + other.dropped;
-    /* These may be kar's own drops, or of packets for the host. */
-    if (tallies[BRIDGED_PREROUTING].dropped > 0 &&
-        count_suspects(a, host_rules_site(a, NULL).rules, f) == NO_DOUBT)
-        dropped += tallies[BRIDGED_PREROUTING].dropped;
+    const uint64_t early = tallies[BRIDGED_PREROUTING].dropped;
+    f->has_dropped_early = early > 0 || (f->has_dropped_early && f->dropped > 0);
+    /* Otherwise they may be kar's own drops, or of packets for the host. */
+    if (early > 0 && count_suspects(a, host_rules_site(a, NULL).rules, f) == NO_DOUBT)
+        dropped += early;
     bool mostly_dropped = passed < dropped && dropped >= BLOCKED_PACKETS;
     bool new_rules = w->rules_changed == now;
     f->has_passed &= !new_rules;
@@ -231,7 +237,7 @@ static void flow_update(
         /* In the interval of a repair, the old rules may have dropped all of these. */
         size_t before = w->rules_read == now ? count_suspects(a, host_rules_previous(a), f) : 0;
         f->blamed = before > f->suspects ? before : f->suspects;
-    } else if (f->suspects == NO_DOUBT) {
+    } else if (f->suspects == NO_DOUBT && f->blocked) {
         f->last_drop = now; /* the guests are silent, but the rule would drop their packets */
     } else if (now - f->last_drop > FORGET_MS ||
                (f->suspects == 0 && f->blamed == 0 && w->rules_changed >= f->last_drop &&
@@ -240,7 +246,8 @@ static void flow_update(
     }
     if (now - f->partial_at > FORGET_MS || new_rules)
         f->partial_at = 0;
-    bool enough = f->dropped >= BLOCKED_PACKETS || (f->dropped > 0 && !f->has_passed);
+    bool enough = f->dropped >= BLOCKED_PACKETS ||
+                  (f->dropped > 0 && !f->has_passed && !f->has_dropped_early);
     bool is_repaired = f->suspects < f->blamed; /* a reload may bring the rule back */
     f->blocked = f->dropped > 0 && !is_repaired &&
                  (f->blocked || (enough && now - f->first_drop >= BLOCKED_MS));
@@ -294,7 +301,7 @@ static int load_faults(struct agent *a, struct err *e)
         f->dropped = BLOCKED_PACKETS;
         f->suspects = f->blamed = NO_DOUBT;
         f->last_drop = agent_now(a);
-        f->blocked = true;
+        f->blocked = f->has_dropped_early = true;
     }
     value_free(record);
     return r;
@@ -407,11 +414,10 @@ static struct fix *accept_rules(const struct agent *a, const struct flow *f, str
     struct flow_key key = f->key;
     key.family = key.family == 4 ? 6 : 4;
     const struct flow *twin = map_get(&a->host_firewall->flows, &key, sizeof(key));
-    struct objections l = objections_to(a, site.rules, f), others = {0};
+    struct objections l = {0}, others = {0};
+    flow_check_bridge(&site, key.bridge, f->key.family, has_reverse_path(site.actual, f), &l);
     size_t suspects = count_suspects(a, site.rules, f);
-    /* A reverse path filter is lifted only for a family that the guests use. */
-    flow_check_bridge(&site, key.bridge, key.family,
-        twin && twin->dropped > 0 ? has_reverse_path(site.actual, &key) : TRUTH_YES, &others);
+    flow_check_bridge(&site, key.bridge, key.family, has_reverse_path(site.actual, twin), &others);
     if (switch_has_subnet(o) || switch_has_service_link(o))
         router_services_check(&site, o, &others, &(struct err_text){{0}});
     if (suspects != NO_DOUBT)

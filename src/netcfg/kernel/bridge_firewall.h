@@ -9,10 +9,12 @@
 
 #include "base/addr.h"
 
-enum bridged_gauge {    /* a counter before a hook's chains, and one after them */
-    BRIDGED_SYN,        /* forward: TCP SYNs */
-    BRIDGED_OTHER,      /* forward: other unicast, DHCP and neighbour solicitations */
-    BRIDGED_PREROUTING, /* both kinds, without open TCP connections; also packets for the host */
+enum bridged_gauge { /* a counter before a hook's chains, and one after them */
+    BRIDGED_SYN,     /* forward: TCP SYNs */
+    BRIDGED_OTHER,   /* forward: other unicast, DHCP and neighbour solicitations */
+    /* SYNs, ICMP and DHCP, also for the host. Link-local sources are left out, as guests have such
+     * an address without using IPv6. */
+    BRIDGED_PREROUTING,
     BRIDGED_GAUGES
 };
 

@@ -20,21 +20,25 @@
 #define SET(name) "set " name " { type nf_proto . ifname . ifname; flags dynamic, timeout; timeout 1h; }\n"
 #define BRIDGED(name) "meta oifkind \"bridge\" update @" name " { meta nfproto . iifname . oifname counter } accept\n"
 #define RECEIVED(name) "update @" name " { meta nfproto . iifname . iifname counter } accept\n"
-#define BASE_CHAIN(name, hook, priority, if_tcp, update) \
+#define BASE_CHAIN(name, hook, priority, rules) \
     "chain " name " {\n" \
     "type filter hook " hook " priority " priority "\n" \
     "meta iifkind != \"bridge\" accept\n" \
+    rules \
+    "}\n"
+#define MULTICAST(update) \
     "meta pkttype { broadcast, multicast } udp dport 67 " update \
     "meta pkttype multicast icmpv6 type nd-neighbor-solicit ip6 saddr != :: " update \
-    "meta pkttype { broadcast, multicast } accept\n" \
-    if_tcp "\n" \
-    update \
-    "}\n"
+    "meta pkttype { broadcast, multicast } accept\n"
+#define IS_SYN "tcp flags & (syn | ack) == syn "
 #define COUNTERS(name, prerouting, forward) \
     SET(name) SET("syn_" name) SET("pre_" name) \
     "chain syn_" name " {\n" BRIDGED("syn_" name) "}\n" \
-    BASE_CHAIN(name, "forward", forward, "tcp flags & (syn | ack) == syn goto syn_" name, BRIDGED(name)) \
-    BASE_CHAIN("pre_" name, "prerouting", prerouting, "tcp flags & (syn | ack) != syn accept", RECEIVED("pre_" name))
+    BASE_CHAIN(name, "forward", forward, \
+        MULTICAST(BRIDGED(name)) IS_SYN "goto syn_" name "\n" BRIDGED(name)) \
+    BASE_CHAIN("pre_" name, "prerouting", prerouting, \
+        "ip6 saddr fe80::/10 accept\n" MULTICAST(RECEIVED("pre_" name)) \
+        IS_SYN RECEIVED("pre_" name) "meta l4proto { 1, 58 } " RECEIVED("pre_" name))
 
 /* The first counters come just after reassembly, and after kar's own filter in forward. */
 const char bridged_script[] =

@@ -24,6 +24,12 @@ stays_healthy() { # what, namespace, address
 forward_rule() { on n2 iptables-legacy -A FORWARD "$@"; }
 connect_to() { on l1 timeout 0.5 bash -c ": </dev/tcp/10.2.0.2/$1" 2>/dev/null; }
 send_datagram() { on l1 bash -c 'echo >/dev/udp/10.2.0.2/53; sleep 0.5'; }
+# Like firewalld's IPv6_rpfilter.
+reverse_path_filter() {
+    on n2 nft 'table inet reverse { chain pre { type filter hook prerouting priority 10;
+        icmpv6 type nd-neighbor-solicit accept; meta nfproto ipv6 fib saddr . iif oif missing drop; }; }'
+}
+ping_link_local() { on l1 ping -q -c 1 -W 0.5 -I fe80::1%eth0 fe80::2%eth0 >/dev/null; }
 send_forged() { on l1 ping -q -c 1 -W 0.5 -I fd00:7::1 fd00:2::2 >/dev/null; }
 switch_after() { # command…
     "$@"
@@ -103,6 +109,18 @@ firewall_rows() {
         offer="iptables-legacy -A FORWARD -i red -o red -j ACCEPT" \
         teardown="on n2 iptables-legacy -P FORWARD ACCEPT"
 
+    for i in 1 2; do ip -n l$i address add fe80::$i/64 dev eth0 nodad; done
+    reverse_path_filter
+    ip -n l1 address add fd00:7::1/128 dev eth0 nodad
+    ip -n l1 route add fd00:7::2 dev eth0
+    ip -n l1 neighbour add fd00:7::2 lladdr 02:00:00:00:00:77 dev eth0
+    sleep 2 # kar reads the new rules
+    on l1 ping -q -c 1 -W 0.5 fd00:7::2 >/dev/null
+    check_none "one stray packet that is dropped in prerouting is no fault" faults_after sleep 0.5
+    check_none "nor are link-local packets" faults_after ping_link_local
+    ip -n l1 address delete fd00:7::1/128 dev eth0
+    on n2 nft delete table inet reverse
+
     # A rule drops, not the policy, and only IPv6. kard is restarted meanwhile.
     for i in 1 2; do ip -n l$i address add fd00:2::$i/64 dev eth0 nodad; done
     fault firewall_nftables packets="l1 fd00:2::2" why=l2 \
@@ -112,11 +130,8 @@ firewall_rows() {
         metric='^kar_object_not_active.*"lan"' alert=KarObjectDown \
         offer="nft insert rule inet host pass 'iifname \"lan\" oifname \"lan\" accept'"
 
-    # Like firewalld's IPv6_rpfilter. It drops before the forward hook, as n2 has no route to the guests.
-    on n2 nft 'table inet reverse { chain pre { type filter hook prerouting priority 10; }; }'
-    fault firewall_reverse_path packets="l1 fd00:2::2" why=l2 \
-        inject='on n2 nft "add rule inet reverse pre icmpv6 type nd-neighbor-solicit accept;
-            add rule inet reverse pre meta nfproto ipv6 fib saddr . iif oif missing drop"' \
+    # The filter drops before the forward hook, as n2 has no route to the guests.
+    fault firewall_reverse_path packets="l1 fd00:2::2" why=l2 inject=reverse_path_filter \
         cause="the firewall of n2 drops the IPv6 packets bridged by lan" \
         metric='^kar_object_not_active.*"lan"' alert=KarObjectDown \
         offer="sysctl net.bridge.bridge-nf-call-ip6tables=0"
