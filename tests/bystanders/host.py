@@ -137,8 +137,10 @@ class Host:
 
     def draw_firewall(self):
         chains = []
+        # In a firewall bridge, the rule would cut its own guest off, except while bridges track connections.
         if self.has("own-nat", 0.3):
-            chains.append("chain nat { type nat hook postrouting priority 100; ip saddr 10.50.0.0/24 masquerade; }")
+            chains.append("chain nat { type nat hook postrouting priority 100;"
+                          ' ip saddr 10.50.0.0/24 oifname != "fwbr*" masquerade; }')
         if self.has("own-marks", 0.3):  # the connection's mark decides, so it must stay as it is
             chains.append("chain marks { type filter hook prerouting priority -150; iifname eth1 ct state new"
                           " ct mark set 0xffffffff; iifname eth1 meta l4proto { tcp, udp } ct direction original"
