@@ -304,6 +304,20 @@ static void test_drops_in_prerouting_need_a_rule_that_certainly_explains_them(vo
     expect_state("active");
 }
 
+static void test_rare_drops_in_prerouting_do_not_add_up(void **state)
+{
+    (void)state;
+    change_rules(TRUTH_YES);
+    count(0, 0);
+    for (int i = 0; i < 3; i++) {
+        counters[BRIDGED_PREROUTING][0]++;
+        expect_state("active");
+        pass(130000);
+    }
+    counters[BRIDGED_PREROUTING][0] += 3;
+    expect_state("no-connectivity");
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_switch, close_all)
@@ -321,6 +335,7 @@ int main(void)
         TEST(test_a_syn_that_passed_during_a_reload_hides_no_later_drops),
         TEST(test_another_change_of_the_rules_does_not_discredit_an_allowlist),
         TEST(test_drops_in_prerouting_need_a_rule_that_certainly_explains_them),
+        TEST(test_rare_drops_in_prerouting_do_not_add_up),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
